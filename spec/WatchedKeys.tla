@@ -6,7 +6,7 @@
 (* skips entries stands for one that installs a snapshot.                   *)
 (* Twin of src/kv/WatchedKeys.ts, which has the rules, and of               *)
 (* check/models/kv/WatchedKeys.ts, which has the steps.                     *)
-EXTENDS Sessions, FiniteSets
+EXTENDS Sessions
 
 CONSTANTS Servers,  \* s1 leads at first
           First,    \* the name of the operation that the log begins with
@@ -21,11 +21,14 @@ ASSUME Key = {"watched", "other"}
 WrittenBy(before, command, reply) ==
   LET operation == command.operation
       keys(pairs) == {pairs[n][1] : n \in DOMAIN pairs}
+      present == {key \in Key : valueOf(before.data, key) # Nil}
   IN IF reply.status # "OK" \/ command.seq \in DOMAIN before.sessions[command.session].replies THEN {}
      ELSE CASE operation.op = "get" -> {}
             [] operation.op \in {"put", "append"} -> {operation.key}
             [] operation.op = "add" -> IF reply.response = Nil THEN {} ELSE {operation.key}
             [] operation.op \in {"cas", "delete"} -> IF reply.response THEN {operation.key} ELSE {}
+            [] operation.op = "remove" -> keysOf(operation) \cap present
+            [] operation.op = "clear" -> present
             [] operation.op = "swap" -> IF reply.response THEN keys(operation.to) \cup keys(livesOf(operation)) ELSE {}
 
 \* Watched.Gap: a replica that has skipped entries takes every key for written.
@@ -73,6 +76,8 @@ Operations ==
       add |-> [operation |-> [op |-> "add", key |-> K, value |-> "0"], when |-> {Nil, "0"}],
       create |-> [operation |-> [op |-> "cas", key |-> K, from |-> Nil, to |-> "0"], when |-> {Nil}],
       delete |-> [operation |-> [op |-> "delete", key |-> K], when |-> {"", "0"}],
+      remove |-> [operation |-> [op |-> "remove", keys |-> <<K, "other">>], when |-> {"", "0"}],
+      clear |-> [operation |-> [op |-> "clear"], when |-> {"", "0"}],
       get |-> [operation |-> [op |-> "get", key |-> K], when |-> {}],
       expiring |-> [operation |-> swap(<<>>, << <<K, "0">> >>, << <<K, 0>> >>), when |-> always],
       expire |-> [operation |-> swap(<<>>, <<>>, << <<K, 0>> >>), when |-> {"", "0"}],

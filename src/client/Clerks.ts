@@ -107,6 +107,7 @@ const make = Effect.fnUntraced(function*(
     reserve: (keys, patience, work) =>
       Effect.suspend(() => reserve(keys, "write", now(clock) + patience, (id) => work(id === undefined ? { execute, read } : holderOf(id)))),
     free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual)),
+    untrack: (id) => servers.untrack?.(id),
     recover: several.recover,
     hasSilentShard
   })

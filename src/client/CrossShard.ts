@@ -9,6 +9,7 @@ import type { Leader } from "./Leader.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { reservationOf } from "./Reservations.ts"
 import type { Values } from "./Servers.ts"
+import { versionsOf } from "./trackedReads.ts"
 
 /** A client's access to single shards. Deadlines are times of the clock in Timer.ts. */
 export interface OneShard<E extends Refusal> {
@@ -41,7 +42,7 @@ export const partsOf = (swap: Swap, shardOf: (key: string) => Shard): ReadonlyMa
   const byShard = <Pair extends readonly [string, unknown]>(pairs: ReadonlyArray<Pair> = []): Map<Shard, Array<Pair>> =>
     Map.groupBy(pairs, ([key]) => shards.get(key)!)
   const [from, to, lives, until] = [byShard(swap.from), byShard(swap.to), byShard(swap.lives), byShard(swap.until)]
-  const reservation = reservationOf(swap)
+  const [versions, reservation] = [byShard(versionsOf(swap)), reservationOf(swap)]
   return new Map(
     [...new Set(shards.values())].sort((a, b) => a - b).map((s) => [s, {
       op: "swap",
@@ -49,6 +50,7 @@ export const partsOf = (swap: Swap, shardOf: (key: string) => Shard): ReadonlyMa
       to: to.get(s) ?? [],
       ...lives.has(s) ? { lives: lives.get(s)! } : {},
       ...until.has(s) ? { until: until.get(s)! } : {},
+      ...versions.has(s) ? { versions: versions.get(s)! } : {},
       ...reservation && { reservation }
     }])
   )

@@ -66,6 +66,8 @@ export class Front extends Context.Service<Front, {
    * shard, as for `ask`. Absent: reads go through the log.
    */
   readonly read?: ReadKeys
+  /** The holds of Redis's WATCH in this process. A read in the mode `track ID` needs an open one. */
+  readonly holds?: { readonly open: (id: string) => boolean; readonly release: (id: string) => void }
   /** Reads the whole store atomically, without a log entry. Absent: the cluster is sharded. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
   /** Sends the keys under a prefix, and then their changes. Absent: this server offers no watches. */

@@ -40,6 +40,8 @@ export class Gateway extends Context.Service<Gateway, KeyAccess & {
   ) => Effect.Effect<A, Refusal>
   /** Converts the shard in which an earlier version has locked this key. Servers then recover that transaction. */
   readonly free: (key: string) => Effect.Effect<void, Refusal>
+  /** Ends the tracking that reads in the mode `track ID` have begun. */
+  readonly untrack: (id: string) => void
   /** Runs the recovery of a transaction to its end. Not there: there are no shards. */
   readonly recover?: (coordinator: Coordinator) => Effect.Effect<void>
   /** Whether commands on the key's shard are refused at once (SilentShards.ts). Absent: none are. */

@@ -18,9 +18,16 @@ export const isReadMode = (word: string): word is ReadMode => readModes.some((mo
 /** Linearizable reads that return more than values, or other things (`ReadKind` of src/shards/Access.ts). */
 export const specialModes = ["ends", "scan", "version", "versioned", "versioned-ends"] as const
 
+/** The mode in which a leader tracks keys for Redis's WATCH, under the id of a hold, and returns their versions. */
+export type TrackMode = `track ${string}`
+
+export const trackMode = (id: string): TrackMode => `track ${id}`
+
+export const isTrackMode = (word: string): word is TrackMode => word.startsWith("track ")
+
 const presencePrefix = "present-"
 
-type ValuesMode = ReadMode | (typeof specialModes)[number]
+type ValuesMode = ReadMode | TrackMode | (typeof specialModes)[number]
 
 type PresenceMode = `${typeof presencePrefix}${ReadMode | "versioned"}`
 
@@ -46,7 +53,10 @@ export const withoutPresence = (mode: InternalReadMode): ValuesMode =>
   plainOf(mode).slice(isPresenceMode(mode) ? presencePrefix.length : 0) as ValuesMode
 
 /** What a read in this mode returns of the result of its `kindOf`. A version precedes the values, and stays. */
-export const returnedOf = (mode: InternalReadMode, result: ReadonlyArray<string | null>): ReadonlyArray<string | null> => {
+export const returnedOf = (
+  mode: InternalReadMode,
+  result: ReadonlyArray<string | null>
+): ReadonlyArray<string | null> => {
   if (!isPresenceMode(mode)) return result
   const versions = withoutPresence(mode) === "versioned" ? 1 : 0
   return result.map((value, n) => n < versions || value === null ? value : "")
@@ -63,15 +73,22 @@ export const timeOf = (mode: InternalReadMode, logTime: Time, reading: Time): Ti
 
 /**
  * The mode in which a server reads its own replica. A follower also serves linearizable reads, with a read index from
- * the leader.
+ * the leader. Only the leader tracks keys, because it must judge the swap of EXEC.
  */
 export const readModeOf = (mode: InternalReadMode): ReadMode => {
   const plain = withoutPresence(mode)
+  if (isTrackMode(plain)) return "linearizable"
   return plain === "lease" || plain === "stale" ? plain : "follower"
 }
 
 /** The kind of result that a read in this mode returns. */
 export const kindOf = (mode: InternalReadMode): ReadKind => {
   const plain = withoutPresence(mode)
-  return plain === "linearizable" || plain === "lease" || plain === "follower" ? "values" : plain
+  return plain === "linearizable" || plain === "lease" || plain === "follower" || isTrackMode(plain) ? "values" : plain
+}
+
+/** The id of the hold for which a read in this mode tracks its keys, if it does. */
+export const holdOf = (mode: InternalReadMode): string | undefined => {
+  const plain = plainOf(mode)
+  return isTrackMode(plain) ? plain.slice("track ".length) : undefined
 }

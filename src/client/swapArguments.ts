@@ -5,13 +5,15 @@
  *     put <key> <value>  delete <key>     writes, applied if the preconditions hold
  *     last <key> <ms>    keep <key>       set the key's TTL; keep its current TTL
  *     until <key> <ms>   ever <key>       set the key's expiry, in log time; remove its expiry
+ *     version <key> <version>             a precondition for EXEC, which the leader checks (src/kv/WatchedKeys.ts)
  *     reservation <step> <id>             the swap's part in a reservation (Reservations.ts); the last one counts
  */
 import { maxDurationMs } from "../kv/Limits.ts"
-import { keysOf } from "../kv/Map.ts"
+import { keysOf, livesOf, untilOf } from "../kv/Map.ts"
 import type { Said, Swap } from "../kv/Map.ts"
 import { reservationSteps } from "./Reservations.ts"
 import type { Reservation, ReservingSwap } from "./Reservations.ts"
+import { versionsOf } from "./trackedReads.ts"
 import { readInteger } from "../wire/Resp.ts"
 import type { Bytes } from "../wire/Resp.ts"
 
@@ -34,18 +36,21 @@ const numberClauses = (
   all.flatMap(([key, number]) => number === null ? [none, toBytes(key)] : [some, toBytes(key), `${number}`])
 
 export const swapArguments = (
-  { from, lives = [], reservation, to, until = [] }: ReservingSwap,
+  swap: ReservingSwap,
   toBytes: (text: string) => Bytes
 ): ReadonlyArray<Bytes> => [
-  ...valueClauses(from, "is", "absent", toBytes),
-  ...valueClauses(to, "put", "delete", toBytes),
-  ...numberClauses(lives, "last", "keep", toBytes),
-  ...numberClauses(until, "until", "ever", toBytes),
-  ...reservation === undefined ? [] : ["reservation", reservation.step, reservation.id]
+  ...valueClauses(swap.from, "is", "absent", toBytes),
+  ...valueClauses(swap.to, "put", "delete", toBytes),
+  ...numberClauses(livesOf(swap), "last", "keep", toBytes),
+  ...numberClauses(untilOf(swap), "until", "ever", toBytes),
+  ...versionsOf(swap).flatMap(([key, version]) => ["version", toBytes(key), version]),
+  ...swap.reservation === undefined ? [] : ["reservation", swap.reservation.step, swap.reservation.id]
 ]
 
 /** For each clause, the list that receives its key, and whether a value follows the key. */
-const clauses: Readonly<Record<string, readonly [list: "from" | "to" | "lives" | "until", hasMore: boolean]>> = {
+const clauses: Readonly<
+  Record<string, readonly [list: "from" | "to" | "lives" | "until" | "versions", hasMore: boolean]>
+> = {
   is: ["from", true],
   absent: ["from", false],
   put: ["to", true],
@@ -53,7 +58,8 @@ const clauses: Readonly<Record<string, readonly [list: "from" | "to" | "lives" |
   last: ["lives", true],
   keep: ["lives", false],
   until: ["until", true],
-  ever: ["until", false]
+  ever: ["until", false],
+  version: ["versions", true]
 }
 
 const maxIdLength = 64
@@ -70,6 +76,7 @@ export const swapIn = (args: ReadonlyArray<Bytes>): ReservingSwap | undefined =>
     lives: [],
     until: []
   }
+  const versions: Array<Said> = []
   let reservation: Reservation | undefined
   for (let at = 0; at < args.length;) {
     const name = args[at]!.toLowerCase()
@@ -84,6 +91,7 @@ export const swapIn = (args: ReadonlyArray<Bytes>): ReservingSwap | undefined =>
     const [key, value] = [args[at + 1], hasValue ? args[at + 2] : null]
     if (key === undefined || value === undefined) return undefined
     if (list === "from" || list === "to") values[list].push([key, value])
+    else if (list === "versions") versions.push([key, value])
     else {
       const number = value === null ? null : readInteger(value)
       if (number === undefined || (number !== null && number < 0)) return undefined
@@ -97,7 +105,8 @@ export const swapIn = (args: ReadonlyArray<Bytes>): ReservingSwap | undefined =>
     op: "swap",
     ...values,
     ...lives.length === 0 ? {} : { lives },
-    ...until.length === 0 ? {} : { until }
+    ...until.length === 0 ? {} : { until },
+    ...versions.length === 0 ? {} : { versions }
   }
   if (reservation === undefined) return swap
   // The keys choose the shard.

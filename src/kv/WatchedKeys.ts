@@ -4,7 +4,7 @@
  * the keys are unchanged at the very position of that swap. Nothing is stored. Twin of spec/WatchedKeys.tla.
  */
 import type { Index } from "../raft/Server.ts"
-import { livesOf, untilOf } from "./Map.ts"
+import { livesOf, untilOf, valueOf } from "./Map.ts"
 import type { Swap } from "./Map.ts"
 import type { Command, KV, Reply, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"
@@ -24,10 +24,14 @@ export interface ConditionalSwap extends Swap {
   readonly versions: ReadonlyArray<readonly [key: string, version: Version]>
 }
 
+/** A list of keys, or a test if there may be too many to list. */
+export type Written = ReadonlyArray<string> | ((key: string) => boolean)
+
 /** Watched.Write: a write counts although it changes no value. A refused write and a retry do not count. */
-export const WrittenBy = (before: KV, command: Command, reply: Reply): ReadonlyArray<string> => {
+export const WrittenBy = (before: KV, command: Command, reply: Reply): Written => {
   const { operation, seq, session } = command
   if (reply.status !== "OK" || Table.get(Table.get(before.sessions, session)!.replies, seq) !== undefined) return []
+  const isPresent = (key: string): boolean => valueOf(before.data, key) !== null
   switch (operation.op) {
     case "get":
       return []
@@ -39,6 +43,10 @@ export const WrittenBy = (before: KV, command: Command, reply: Reply): ReadonlyA
     case "cas":
     case "delete":
       return reply.response === true ? [operation.key] : []
+    case "remove":
+      return operation.keys.filter(isPresent)
+    case "clear":
+      return isPresent
     case "swap":
       return reply.response === true ? [...operation.to, ...livesOf(operation)].map(([key]) => key) : []
   }

@@ -66,6 +66,8 @@ describe.each([
     const directory = temporaryDirectory()
     const [latest, linked, monday] = ["latest", "linked", "monday"].map((name) => join(directory, name))
     await writeTo(monday)
+    // The second name keeps the file system from reusing the inode.
+    fs.linkSync(monday, join(directory, "kept"))
     const older = fs.statSync(monday).ino
     fs.symlinkSync("monday", latest)
     await writeTo(latest)

@@ -44,6 +44,8 @@ export const Operations: Readonly<
   add: { operation: { op: "add", key: K, value: "0" }, when: [null, "0"] },
   create: { operation: { op: "cas", key: K, from: null, to: "0" }, when: [null] },
   delete: { operation: { op: "delete", key: K }, when: ["", "0"] },
+  remove: { operation: { op: "remove", keys: [K, "other"] }, when: ["", "0"] },
+  clear: { operation: { op: "clear" }, when: ["", "0"] },
   get: { operation: { op: "get", key: K }, when: [] },
   expiring: { operation: swap([], [[K, "0"]], [[K, 0]]), when: always },
   expire: { operation: swap([], [], [[K, 0]]), when: ["", "0"] },
@@ -86,8 +88,10 @@ const Log = (w: World, name: string, request: Command): World => ({
   log: [...w.log, { time: w.now, request, name }]
 })
 
-const Writes = (w: World, n: number): boolean =>
-  WrittenBy(After(w, n - 1).kv, commandAt(w, n), After(w, n).reply).includes(K)
+const Writes = (w: World, n: number): boolean => {
+  const written = WrittenBy(After(w, n - 1).kv, commandAt(w, n), After(w, n).reply)
+  return typeof written === "function" ? written(K) : written.includes(K)
+}
 
 const VersionAt = (w: World, s: string, n: number): Version | null => {
   const tracked = w.tracked[s]!

@@ -46,7 +46,8 @@ export const properties: ReadonlyArray<Property> = [
   }),
   state("ExecFailsOnlyIfChanged", (w) =>
     w.faulty
-    || ((w.client.phase !== "failed" || IsChangedBy(w, w.applied)) && Executed(w, false).every((n) => IsChangedBy(w, n))))
+    || ((w.client.phase !== "failed" || IsChangedBy(w, w.applied))
+      && Executed(w, false).every((n) => IsChangedBy(w, n))))
 ]
 
 /** Whether the leader has replaced the swap of this entry. */
@@ -59,7 +60,10 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
     "FailedAfterChangeBack",
     (w) => w.client.phase === "failed" && !w.faulty && valueAfter(w, w.client.since) === valueAfter(w, w.applied)
   ),
-  state("FailedByUnappliedWrite", (w) => Executed(w, false).some((n) => isReplaced(w, n) && changeBy(w, n)! > w.applied)),
+  state(
+    "FailedByUnappliedWrite",
+    (w) => Executed(w, false).some((n) => isReplaced(w, n) && changeBy(w, n)! > w.applied)
+  ),
   state("ExpiredAtTheSwap", (w) => Executed(w, false).some((n) => !isReplaced(w, n))),
   state("DoneAfterOtherEntries", (w) => w.client.phase === "done" && Executed(w, true)[0]! > w.client.since + 1),
   state("DoneAlthoughRetryWasReplaced", (w) => w.client.phase === "done" && copies(w).some((n) => isReplaced(w, n))),

@@ -35,7 +35,9 @@ export const runStore = (caller: Caller, draw: Draw): void => {
     if (draw.percent(4)) kv = rules.BeginEpoch(kv, index, draw.of([anyEpoch(draw), rules.epochAt(timeFor(draw, kv))]))
     const drawn = requestFor(draw, kv, Table.keys(kv.sessions))
     // Only a store without shards gets a clear.
-    const request = drawn.type === "command" && draw.percent(4) ? { ...drawn, operation: { op: "clear" } as const } : drawn
+    const request = drawn.type === "command" && draw.percent(4)
+      ? { ...drawn, operation: { op: "clear" } as const }
+      : drawn
     if (request.type === "command" && draw.percent(20)) {
       rules.Execute(kv, request)
       rules.Reading(kv, draw.below(1000))

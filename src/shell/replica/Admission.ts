@@ -14,8 +14,10 @@ import type { Demand, Machine } from "../../raft/Machine.ts"
 import { entryAt, lastIndex, sizeOf } from "../../raft/Server.ts"
 import type { Index, Server } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
+import { amendmentOf } from "./amendments.ts"
 import { MemoryGuard, Quota } from "./Quota.ts"
 import type { MemoryUse } from "./Quota.ts"
+import type { AppliedEntry } from "./Replicated.ts"
 
 type Leader = Pick<Server, "currentTerm" | "lastApplied" | "log">
 
@@ -49,12 +51,16 @@ const maxLookaheadExpiries = 4096
 /** Judges a request on the state that it would meet; `busy` while that state takes too long to compute. */
 type Ahead<State> = (judge: (state: State) => Refusal | undefined) => Refusal | undefined
 
-/** Computes, on demand, the state after the log and after the values that are about to be appended to it. */
+/**
+ * Computes, on demand, the state after the log and after the values that are about to be appended to it. Each entry on
+ * the way is added to `unapplied`.
+ */
 const lookAhead = <State>(
   { apply, expiry }: Pick<Machine<State, unknown, unknown>, "apply" | "expiry">,
   { currentTerm, lastApplied, log }: Leader,
   applied: State,
-  values: ReadonlyArray<string>
+  values: ReadonlyArray<string>,
+  unapplied: Array<AppliedEntry<State, unknown>>
 ): Ahead<State> => {
   const last = lastIndex(log)
   let [state, index, room] = [applied, lastApplied, maxLookaheadExpiries]
@@ -69,7 +75,10 @@ const lookAhead = <State>(
       const slice = expiry?.sweep(state, entry, room, applying).next()
       const swept = slice === undefined || slice.done === true ? { state, keys: 0 } : slice.value
       room -= swept.keys
-      if (room > 0) state = applying(swept.state)
+      if (room <= 0) break
+      const done = apply(swept.state, at, entry)
+      unapplied.push({ entry, before: swept.state, state: done.state, reply: done.reply })
+      state = done.state
     }
     return room > 0 ? judge(state) : busy
   }
@@ -105,14 +114,20 @@ export class Admission<State, Request> {
   ): Screened<Item> {
     const { lastApplied, log } = leader
     const [admitted, values, refused]: [Array<Item>, Array<string>, Array<readonly [Item, Refusal]>] = [[], [], []]
-    const ahead = lookAhead(this.#machine, leader, state, values)
+    const unapplied: Array<AppliedEntry<State, unknown>> = []
+    const ahead = lookAhead(this.#machine, leader, state, values, unapplied)
     const earlier = this.#pendingAt(leader)
     const pending = { ...earlier }
     // No value grows by more than the entries before a request hold.
     let slack = sizeOf(log, lastApplied + 1, lastIndex(log))
     this.#memory.measure(leader, state)
     for (const candidate of batch) {
-      const { request } = candidate
+      const amend = amendmentOf<State, Request>(candidate.request)
+      if (amend !== undefined && ahead(() => undefined) !== undefined) {
+        refused.push([candidate, busy])
+        continue
+      }
+      const request = amend?.(lastApplied, unapplied) ?? candidate.request
       const value = this.#machine.encode(request, elapsed, state)
       const demand = this.#machine.demands?.of(state, request) ?? noDemand
       const verdict = this.#closedRefusal(request, ahead)

@@ -251,7 +251,7 @@ const apply = (group: Group, budgetMs: number): void => {
     time = clock.now()
     clock.applied(state, entry, role === "leader" ? currentTerm : 0, time)
     steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
-    for (const listener of group.onApplied) listener(index, state)
+    for (const listener of group.onApplied) listener(index, state, { entry, before: swept, state, reply })
   }
   snapshots.replayMs += time - began
   replay.proceed()

@@ -2,7 +2,7 @@
 import type * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
-import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
+import type { Entry, Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
 import type { Changed, MembersStatus, Wish } from "./MembershipStatus.ts"
 import type { Measurements } from "./ReplicaMetrics.ts"
@@ -56,6 +56,14 @@ export interface ReplicaStatus extends MembersStatus {
   readonly measurements?: Measurements
   readonly sent: number
   readonly received: number
+}
+
+/** An entry, the states before and after it, and its reply. `before` may already lack keys that expire at the entry. */
+export interface AppliedEntry<State, Reply> {
+  readonly entry: Entry
+  readonly before: State
+  readonly state: State
+  readonly reply: Reply | undefined
 }
 
 /** One server of a group that replicates a state machine. */
@@ -113,7 +121,7 @@ export interface Readable<State, Request, Reply, Gauges extends string = never>
 }
 
 /** The means to follow a replica, and to intervene. No listener may throw. */
-export interface Supervised<State> {
+export interface Supervised<State, Reply = unknown> {
   /**
    * Calls the listener when the state, the term or the leader has changed and no crash can undo that, at most once in
    * a turn of the loop. Returns a function that ends the subscription. For the current value, read `applied` next.
@@ -124,7 +132,7 @@ export interface Supervised<State> {
     options?: { readonly isPrompt: boolean }
   ) => () => void
   /** Calls the listener after each applied entry, which may not be durable yet. An installed snapshot skips indexes. */
-  readonly onApplied: (listener: (index: Index, state: State) => void) => void
+  readonly onApplied: (listener: (index: Index, state: State, applied: AppliedEntry<State, Reply>) => void) => void
   /** As the leader, the server refuses every new request with this reason. `undefined` ends the refusal. */
   readonly refuseWrites: (reason: string | undefined) => void
   /** Stops the server from serving, and ends `failed` with this error. */
@@ -133,5 +141,5 @@ export interface Supervised<State> {
 
 /** All that a started replica offers. */
 export interface RunningReplica<State, Request, Reply, Gauges extends string = never>
-  extends Readable<State, Request, Reply, Gauges>, Kept<State>, Supervised<State>
+  extends Readable<State, Request, Reply, Gauges>, Kept<State>, Supervised<State, Reply>
 {}

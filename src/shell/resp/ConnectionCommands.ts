@@ -228,6 +228,7 @@ export const connectionCommands: Readonly<Record<string, Command>> = {
     example: [],
     run: (_, self) => {
       self.pushes.endSources()
+      self.watched?.release()
       Object.assign(self, atFirst)
       return simple("RESET")
     }

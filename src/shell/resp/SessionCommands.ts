@@ -17,6 +17,7 @@
  *     LOCKSTEP.READ present-<mode>|present-versioned <key> ...     -> the same with an empty value for each key that is there
  *     LOCKSTEP.READ scan <part>                                    -> keys of a shard (`partValues` of src/shards/KeyListing.ts)
  *     LOCKSTEP.READ version|versioned|versioned-ends <key> ...     -> the keys' version, and their values (`Read` of src/shards/Access.ts)
+ *     LOCKSTEP.READ "track <id>" <key> ...                         -> the keys' versions for WATCH, until LOCKSTEP.UNTRACK <id> (holds.ts)
  *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionArguments.ts`)
  *     LOCKSTEP.READ <mode>                                         -> OK: so read this connection's plain commands from now on
  *     LOCKSTEP.SERVERS [<version>]                                 -> <index>, then `<id> <host:port>` of each server
@@ -38,13 +39,14 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { isScanName } from "../../shards/KeyListing.ts"
 import { transferTime } from "../../client/Leader.ts"
-import { afterEntry, isReadMode, presenceIn, readModes, specialModes } from "../../client/ReadMode.ts"
+import { afterEntry, isReadMode, isTrackMode, presenceIn, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { entryFor } from "../../client/ServerReads.ts"
 import { isDoubted, patiently } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
 import { transactionIn } from "../../client/transactionArguments.ts"
+import { maxTrackModeLength, openHold, untrackCommand } from "./holds.ts"
 import { announceWakeUp, wakeUpsCommand } from "./wakeUps.ts"
 import { flushRole } from "./KeyspaceCommands.ts"
 import { noteSender } from "./senders.ts"
@@ -231,6 +233,10 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     example: ["follower", "k"],
     run: ([, word, ...keys], client, server) => {
       const mode = word!.toLowerCase()
+      if (isTrackMode(mode) && mode.length <= maxTrackModeLength && keys.length > 0) {
+        openHold(mode, client, server)
+        return read(keys, mode, client, server)
+      }
       const keyed = keyedModes.find((one) => one === mode)
       if (keyed !== undefined && keys.length > 0) return read(keys, keyed, client, server)
       const special = server.front.shards === undefined ? undefined : shardedModes.find((one) => one === mode)
@@ -262,6 +268,8 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       return { type: "later", alone: false, answer: Effect.map(vote, (answer) => announceWakeUp(answer, client) ?? told(answer, simple, server)) }
     }
   },
+
+  "LOCKSTEP.UNTRACK": untrackCommand,
 
   "LOCKSTEP.WAKEUPS": wakeUpsCommand,
 

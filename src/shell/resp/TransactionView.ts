@@ -3,18 +3,28 @@
  * everything that was read is unchanged.
  */
 import { lastingFrom } from "../../kv/expiringKeys.ts"
-import type { Operation, Said } from "../../kv/Map.ts"
+import type { Operation, Said, Swap } from "../../kv/Map.ts"
+import { Conditional } from "../../kv/WatchedKeys.ts"
 import type { Bytes } from "../../wire/Resp.ts"
+import type { WatchedKeys } from "./WatchedKeys.ts"
 
 /** The values that were read from the store; null: absent. With expiry times, the format is that of `lastingText`. */
 export type Seen = ReadonlyMap<Bytes, string | null>
+
+/** Whether each connection's watched keys were unchanged at a time after the values were read. */
+export type Checks = ReadonlyMap<WatchedKeys, boolean>
 
 export class View {
   /** The keys that commands have read but that are not fetched yet. Any result that used them is invalid. */
   readonly unseen = new Set<Bytes>()
   /** Likewise, the keys that `constant` was asked for. */
   readonly unseenConstants = new Set<Bytes>()
+  /** Likewise, the watched keys that `isUnchanged` was asked for. */
+  readonly unchecked = new Set<WatchedKeys>()
   readonly #seen: Seen
+  readonly #checks: Checks
+  /** The watched keys on which the result depends. */
+  readonly #watched: Array<WatchedKeys> = []
   readonly #constants: Seen
   readonly #hasExpiryTimes: boolean
   readonly #from = new Map<Bytes, string | null>()
@@ -26,7 +36,8 @@ export class View {
   #readsExpiryTimes: boolean
   #writtenBytes = 0
 
-  constructor(seen: Seen, hasExpiryTimes = false, constants: Seen = new Map()) {
+  constructor(seen: Seen, hasExpiryTimes = false, constants: Seen = new Map(), checks: Checks = new Map()) {
+    this.#checks = checks
     this.#seen = seen
     this.#constants = constants
     this.#hasExpiryTimes = hasExpiryTimes
@@ -61,6 +72,16 @@ export class View {
   constant(key: Bytes): string | null {
     if (!this.#constants.has(key)) this.unseenConstants.add(key)
     return this.#constants.get(key) ?? null
+  }
+
+  /** Whether none of the keys has changed since WATCH, nor by an earlier command on this view. */
+  isUnchanged(watched: WatchedKeys): boolean {
+    const check = this.#checks.get(watched)
+    if (check === undefined) this.unchecked.add(watched)
+    if (check === false || watched.sightings.keys().some((key) => this.#to.has(key) || this.#ttls.has(key)))
+      return false
+    this.#watched.push(watched)
+    return true
   }
 
   /** Writes a value; null deletes the key. `ttlMs` is the new TTL: null keeps the TTL, and `undefined` removes it. */
@@ -104,27 +125,32 @@ export class View {
     return [...new Set([...this.#from.keys(), ...this.unseen])]
   }
 
-  /** The operation that commits the writes, whose reply is false on a conflict; `undefined` if nothing changed. */
+  /**
+   * The operation that commits the writes, whose reply is false on a conflict; `undefined` if nothing was written. A write
+   * that changes no value is part of it, because WATCH notices that write.
+   */
   get operation(): Operation | undefined {
-    const from = [...this.#from]
-    // An unchanged value needs no write, unless the write removes its TTL.
-    const to = [...this.#to].filter(([key, value]) =>
-      this.#from.get(key) !== value || (value !== null && !this.#ttls.has(key))
-    )
-    const written = new Set(to.map(([key]) => key))
-    const lives = [...this.#ttls]
-      .filter(([key, ttlMs]) => ttlMs !== null || (this.#from.get(key) !== null && written.has(key)))
+    const [from, to, until] = [[...this.#from], [...this.#to], [...this.#until]]
+    const lives = [...this.#ttls].filter(([key, ttlMs]) => ttlMs !== null || this.#from.get(key) !== null)
     if (to.length === 0 && lives.length === 0) return undefined
-    const until = [...this.#until]
-    const isPlain = lives.length === 0 && until.length === 0
-    return (isPlain ? this.#ofOneKey(from, to) : undefined)
-      ?? { op: "swap", from, to, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
+    const swap: Swap = {
+      op: "swap",
+      from,
+      to,
+      ...lives.length === 0 ? {} : { lives },
+      ...until.length === 0 ? {} : { until }
+    }
+    if (this.#watched.length > 0)
+      return Conditional(swap, this.#watched.flatMap(({ sightings }) => [...sightings.values()]))
+    return (lives.length === 0 && until.length === 0 ? this.#ofOneKey(from, to) : undefined) ?? swap
   }
 
   #ofOneKey(from: ReadonlyArray<Said>, to: ReadonlyArray<Said>): Operation | undefined {
     const [[key, after] = []] = to
     if (key === undefined || after === undefined || to.length > 1 || from.length > 1) return undefined
     if (from.length === 0) return after === null ? undefined : { op: "put", key, value: after }
-    return from[0]![0] === key ? { op: "cas", key, from: from[0]![1], to: after } as Operation : undefined
+    return from[0]![0] === key && (from[0]![1] ?? after) !== null
+      ? { op: "cas", key, from: from[0]![1], to: after } as Operation
+      : undefined
   }
 }

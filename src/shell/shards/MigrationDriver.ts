@@ -44,7 +44,7 @@ export type GroupReplica =
     Readable<GroupState, GroupCommand, GroupReply>,
     "applied" | "ask" | "id" | "readThen"
   >
-  & Partial<Pick<Supervised<GroupState>, "onApplied" | "subscribe">>
+  & Partial<Pick<Supervised<GroupState, GroupReply>, "onApplied" | "subscribe">>
   & { readonly status?: Effect.Effect<Pick<ReplicaStatus, "measurements">> }
 
 /** The maximum time between two polls of the group's applied state. */

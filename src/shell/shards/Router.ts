@@ -6,16 +6,18 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
+import { isValues } from "../../client/Frontend.ts"
 import type { ReadKeys, ReadResult } from "../../client/Frontend.ts"
-import { kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
+import { holdOf, kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { keysOf, livesOf } from "../../kv/Map.ts"
 import type { Operation } from "../../kv/Map.ts"
+import type { Swap } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
-import type { Index, ServerId } from "../../raft/Server.ts"
+import type { ServerId } from "../../raft/Server.ts"
 import { Read } from "../../shards/Access.ts"
 import type { Obstacle, Seen } from "../../shards/Access.ts"
 import { holderOf } from "../../shards/Configs.ts"
@@ -24,12 +26,16 @@ import { RecoverIntent, RecoverRecord } from "../../shards/Coordinator.ts"
 import type { Coordinator } from "../../shards/Coordinator.ts"
 import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
-import type { GroupReply, GroupState } from "../../shards/Machine.ts"
+import type { GroupReply, GroupRequest, GroupState } from "../../shards/Machine.ts"
 import { isScanName } from "../../shards/KeyListing.ts"
 import { firstHoldMs } from "../../shards/Ledger.ts"
 import { isReserved } from "../../shards/LegacyLocks.ts"
+import { Budget } from "../Budget.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import type { Blocked } from "../queueing/KeyQueue.ts"
+import { Holds } from "../tracking/Holds.ts"
+import { judged, TrackedKeys } from "../tracking/TrackedKeys.ts"
+import { writtenInGroup } from "../tracking/writtenKeys.ts"
 import type { Store, WatchSource } from "../watch/WatchSource.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import { watchedGroup } from "./groupWatches.ts"
@@ -90,6 +96,7 @@ export interface Router {
   ) => Effect.Effect<Answer<Vote>>
   /** Reads these keys of the shard without a log entry. */
   readonly read: ReadKeys<Shard>
+  readonly holds: Holds
   readonly watchSource: WatchSource<GroupState>
   /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
@@ -98,19 +105,24 @@ export interface Router {
 }
 
 /** The result of reading these keys in this mode; `undefined`: the group does not serve the shard. */
-const readIn =
-  (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
-  (state: GroupState, _: Index, elapsed: number): Seen | undefined => {
-    const kv = Look(state, g, shard)
-    const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
-    return kv
-      && Read(
-        { kv, ledger: Table.get(state.shards, shard)?.ledger },
-        timeOf(mode, kv.time, reading),
-        keys,
-        kindOf(mode)
-      )
-  }
+const readIn = (
+  state: GroupState,
+  elapsed: number,
+  g: GroupId,
+  shard: Shard,
+  keys: ReadonlyArray<string>,
+  mode: InternalReadMode
+): Seen | undefined => {
+  const kv = Look(state, g, shard)
+  if (kv === undefined) return undefined
+  const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
+  return Read(
+    { kv, ledger: Table.get(state.shards, shard)?.ledger },
+    timeOf(mode, kv.time, reading),
+    keys,
+    kindOf(mode)
+  )
+}
 
 const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
   [...Table.walk(shards)].flatMap(([shard, { ledger }]) =>
@@ -159,6 +171,28 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       const found = localGroup(shard)
       return found !== undefined && here.get(found.g)!.seen()?.leader === found.replica.id
     }))
+
+  const [holds, random] = [new Holds((yield* Budget).limit), yield* Random.Random]
+  const tracked = new WeakMap<GroupReplica, TrackedKeys<GroupState, GroupReply>>()
+  const trackedIn = (replica: GroupReplica): TrackedKeys<GroupState, GroupReply> => {
+    if (!tracked.has(replica))
+      tracked.set(replica, new TrackedKeys({ holds, random, onApplied: replica.onApplied!, writtenBy: writtenInGroup }))
+    return tracked.get(replica)!
+  }
+
+  /** Submits the request to the group's log. */
+  const propose = (
+    replica: GroupReplica,
+    entry: Extract<GroupRequest, { readonly shard: Shard }>,
+    timeoutMs: number | undefined
+  ): Effect.Effect<Answer<GroupReply>> => {
+    const { request } = entry
+    if (request.type !== "command" && !("swap" in request)) return replica.ask(entry, timeoutMs)
+    const [field, operation] = request.type === "command" ? ["operation", request.operation] : ["swap", request.swap]
+    const withSwap = (swap: Swap): typeof entry =>
+      ({ ...entry, request: { ...request, [field]: swap } }) as typeof entry
+    return replica.ask(judged(operation, entry, () => trackedIn(replica), withSwap), timeoutMs)
+  }
 
   /** Redirects the client to a server of the owning group, which knows that group's leader. */
   const elsewhere = (shard: Shard): Effect.Effect<Answer<never>> => {
@@ -240,6 +274,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
 
   return {
     locked,
+    holds,
     watchSource: {
       replicaOf: (shard) => {
         const found = localGroup(shard)
@@ -261,7 +296,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         if (found === undefined) return elsewhere(shard)
         // A request that is woken now follows this one in the log, and so need not wait for its reply.
         if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
-        const proposal = found.replica.ask({ type: "transact", shard, request }, timeoutMs)
+        const proposal = propose(found.replica, { type: "transact", shard, request }, timeoutMs)
         return inTurn(shard, request, Effect.flatMap(proposal, (result) => voteReply(shard, request, result)))
       }),
     ask: (request, timeoutMs, shard) =>
@@ -274,7 +309,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
           shard,
           request,
           Effect.flatMap(
-            found.replica.ask({ type: "serve", shard, request }, timeoutMs),
+            propose(found.replica, { type: "serve", shard, request }, timeoutMs),
             (result) => commandReply(shard, result)
           )
         )
@@ -285,8 +320,16 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       if (found === undefined) return callback(Effect.suspend(() => elsewhere(shard)))
       found.replica.readThen(
         readModeOf(mode),
-        readIn(found.g, shard, keys, mode),
-        (answer) => callback(answer.type === "replied" ? readResult(shard, mode, answer.reply) : Effect.succeed(answer))
+        (state, index, elapsed): ReadResult => {
+          const [result, hold] = [
+            readResult(shard, mode, readIn(state, elapsed, found.g, shard, keys, mode)),
+            holdOf(mode)
+          ]
+          return hold === undefined || !isValues(result)
+            ? result
+            : trackedIn(found.replica).read(hold, keys, shard, Look(state, found.g, shard)!, index)
+        },
+        (answer) => callback(answer.type === "replied" ? answer.reply : Effect.succeed(answer))
       )
     }
   }

@@ -2,20 +2,25 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Random from "effect/Random"
 import { Front } from "../../client/Frontend.ts"
-import type { WholeMap } from "../../client/Frontend.ts"
-import { kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
+import type { ReadResult, WholeMap } from "../../client/Frontend.ts"
+import { holdOf, kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { valuesAt } from "../../kv/Reads.ts"
-import type { KV } from "../../kv/Sessions.ts"
+import type { KV, Reply } from "../../kv/Sessions.ts"
+import { Budget } from "../Budget.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import { Replica } from "../replica/Replica.ts"
+import { Holds } from "../tracking/Holds.ts"
+import { judged, TrackedKeys } from "../tracking/TrackedKeys.ts"
+import { writtenInStore } from "../tracking/writtenKeys.ts"
 import { serveWatches } from "../watch/serveWatches.ts"
 import type { WatchedReplica, WatchSource } from "../watch/WatchSource.ts"
 
-const expiryUnknown: Answer<never> = { type: "refused", reason: isDoubted }
+const expiryUnknown = Effect.succeed<Answer<never>>({ type: "refused", reason: isDoubted })
 
 /** The answer of a server whose replica has not started yet. */
 const notStarted = Effect.succeed<Answer<never>>({ type: "notLeader", leader: null })
@@ -32,18 +37,27 @@ const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: In
   return values === "overdue" ? undefined : returnedOf(mode, values)
 }
 
-const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"] => ({
+/** `tracked` exists only once the replica has started. */
+const frontendOf = (
+  replica: Replica["Service"],
+  queue: KeyQueue,
+  tracked: () => TrackedKeys<KV, Reply>
+): Front["Service"] => ({
   id: replica.id,
-  ask: (request, timeoutMs) =>
-    request.type === "command"
-      ? queue.submit(0, request, replica.ask(request, timeoutMs))
-      : replica.ask(request, timeoutMs),
+  ask: (request, timeoutMs) => {
+    if (request.type !== "command") return replica.ask(request, timeoutMs)
+    const proposal = judged(request.operation, request, tracked, (operation) => ({ ...request, operation }))
+    return queue.submit(0, request, replica.ask(proposal, timeoutMs))
+  },
   read: (keys, mode, _shard, callback) =>
     replica.readThen === undefined ? callback(notStarted) : replica.readThen(
       readModeOf(mode),
-      (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode),
-      (answer) =>
-        callback(answer.type === "replied" ? answer.reply ?? Effect.succeed(expiryUnknown) : Effect.succeed(answer))
+      (kv, index, elapsed): ReadResult => {
+        const [values, hold] = [valuesOf(kv, elapsed, keys, mode), holdOf(mode)]
+        if (values === undefined) return expiryUnknown
+        return hold === undefined ? values : tracked().read(hold, keys, 0, kv, index)
+      },
+      (answer) => callback(answer.type === "replied" ? answer.reply : Effect.succeed(answer))
     ),
   map: Effect.suspend(() =>
     replica.read?.("follower", (kv, _, elapsed): WholeMap => {
@@ -76,6 +90,10 @@ export const layerFront = Layer.effect(
   Effect.gen(function*() {
     const replica = yield* Replica
     const queue = new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))
-    return { ...frontendOf(replica, queue), watch: yield* serveWatches(watchSourceOf(replica)) }
+    const [holds, random] = [new Holds((yield* Budget).limit), yield* Random.Random]
+    let keys: TrackedKeys<KV, Reply> | undefined
+    const tracked = (): TrackedKeys<KV, Reply> =>
+      keys ??= new TrackedKeys<KV, Reply>({ holds, random, onApplied: replica.onApplied!, writtenBy: writtenInStore })
+    return { ...frontendOf(replica, queue, tracked), holds, watch: yield* serveWatches(watchSourceOf(replica)) }
   })
 )

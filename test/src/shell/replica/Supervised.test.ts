@@ -47,15 +47,15 @@ it("onApplied sees every entry, and refuseWrites keeps requests out of the log",
   onVirtualCluster(counter, {}, function*({ leader }) {
     const { replica } = yield* leader()
     const { index } = yield* replica.applied
-    const seen: Array<[number, number]> = []
-    replica.onApplied((...entry) => seen.push(entry))
+    const seen: Array<[number, number, number]> = []
+    replica.onApplied((at, state, { before }) => seen.push([at, before, state]))
     yield* Effect.all([replica.ask(1), replica.ask(2)], { concurrency: 2 })
     replica.refuseWrites("no majority agrees")
     expect(yield* replica.ask(4)).toEqual({ type: "refused", reason: "no majority agrees" })
     expect(yield* replica.status).toMatchObject({ writesRefused: "no majority agrees" })
     replica.refuseWrites(undefined)
     yield* replica.ask(8)
-    expect(seen).toEqual([[index + 1, 1], [index + 2, 3], [index + 3, 11]])
+    expect(seen).toEqual([[index + 1, 0, 1], [index + 2, 1, 3], [index + 3, 3, 11]])
   }))
 
 it("a failed replica serves nothing, and the others elect a leader", () =>

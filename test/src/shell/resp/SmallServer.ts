@@ -108,6 +108,7 @@ const startSharded = Effect.fnUntraced(function*(isConverted: boolean) {
     shards,
     ask: (request, patience, shard) => router.ask(request, patience, shard!),
     transact: router.transact,
+    holds: router.holds,
     read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback),
     watch: yield* serveWatches(router.watchSource)
   })

@@ -2,13 +2,17 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { ReadKeys } from "../../../../src/client/Frontend.ts"
+import { holdOf } from "../../../../src/client/ReadMode.ts"
 import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { lastingText } from "../../../../src/kv/expiringKeys.ts"
 import { executeAt } from "../../../../src/kv/Map.ts"
 import type { Data, Operation, Response } from "../../../../src/kv/Map.ts"
-import { Advance, apply, InitKV } from "../../../../src/kv/Sessions.ts"
+import { Advance, apply, InitKV, OpenSession } from "../../../../src/kv/Sessions.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
+import { WrittenBy } from "../../../../src/kv/WatchedKeys.ts"
+import { Holds } from "../../../../src/shell/tracking/Holds.ts"
+import { TrackedKeys } from "../../../../src/shell/tracking/TrackedKeys.ts"
 import { empty } from "../../../../src/kv/Table.ts"
 import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
 import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
@@ -28,22 +32,39 @@ export class MemoryGateway {
   kv: KV = InitKV
   readonly operations: Array<Operation> = []
   readonly service: Gateway["Service"]
+  readonly holds = new Holds(2 ** 28)
+  #onApplied
+  /** Each operation is an entry, and the reply to it lists the keys that it has written. */
+  readonly #tracked = new TrackedKeys({
+    holds: this.holds,
+    random: { nextIntUnsafe: () => 1 },
+    onApplied: (listener) => this.#onApplied = listener,
+    writtenBy: ({ reply }) => reply
+  })
+  #index = 0
 
   constructor(before: (operation: Operation) => Effect.Effect<void, Refusal> = () => Effect.void) {
     const execute = (operation: Operation) => Effect.map(before(operation), () => this.execute(operation))
     this.service = Gateway.of({
       execute,
-      read: (keys, _, mode) => Effect.forEach(keys, (key) =>
+      untrack: (id) => this.holds.release(id),
+      read: (keys, _, mode = "linearizable") => holdOf(mode) !== undefined ? Effect.map(before({ op: "get", key: keys[0] }), () => {
+        this.holds.open(holdOf(mode))
+        return this.#tracked.read(holdOf(mode), keys, 0, this.kv, this.#index)
+      }) : Effect.forEach(keys, (key) =>
         Effect.map(execute({ op: "get", key }) as Effect.Effect<string | null, Refusal>, (value) => mode === "ends" ? lastingText(this.kv, this.kv.time, key) : value)),
       free: () => Effect.void
     })
   }
 
-  execute(operation: Operation): Response {
-    this.operations.push(operation)
+  execute(given: Operation): Response {
+    this.operations.push(given)
+    const operation = "versions" in given ? this.#tracked.proposed(given, this.#index, []) : given
     const now = Advance(this.kv, this.kv.time)
     const { data, ends, response } = executeAt(now.time, now.ends ?? empty, now.data, operation)
     this.kv = { data, time: now.time, sessions: now.sessions, ...ends.size === 0 ? {} : { ends } }
+    const before = OpenSession(now, 1, 1).kv
+    this.#onApplied(++this.#index, this.kv, { reply: WrittenBy(before, { session: 1, seq: 1, operation }, { status: "OK", response }) })
     return response
   }
 

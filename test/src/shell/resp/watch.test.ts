@@ -1,10 +1,11 @@
-// Goal: EXEC runs exactly if each watched key has the value that it had at its first WATCH, and then runs atomically.
+// Goal: EXEC runs exactly if no watched key was written or has expired since its first WATCH, and then runs atomically.
 // Method: random commands of three connections, compared with a small model; other writers and expiry also strike
 // between a command's read and its write.
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
+import { readModeOf } from "../../../../src/client/ReadMode.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { bytesLimit } from "../../../../src/shell/resp/Command.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
@@ -19,20 +20,23 @@ const values = ["", "x".repeat(40) + "\xfe", "x".repeat(40) + "\xff"]
 /** The store, as the manual describes it. */
 class Model {
   readonly entries = new Map<string, { readonly value: string; readonly end: number | undefined }>()
+  /** How often each key was written or has expired. */
+  readonly changes = new Map<string, number>()
   time = 0
 
-  get(key: string): string | null {
-    return this.entries.get(key)?.value ?? null
+  #touch(key: string): void {
+    this.changes.set(key, (this.changes.get(key) ?? 0) + 1)
   }
 
   pass(ms: number): void {
     this.time += ms
-    for (const [key, { end = Infinity }] of this.entries) if (end < this.time) this.entries.delete(key)
+    for (const [key, { end = Infinity }] of this.entries) if (end < this.time) this.run(["DEL", key])
   }
 
   run([name, key = "", value = "", option, ms]: Words): string {
     const old = this.entries.get(key)
     const flag = (done: boolean, entry?: typeof old): string => {
+      if (done) this.#touch(key)
       if (done && entry !== undefined) this.entries.set(key, entry)
       return `:${Number(done)}\r\n`
     }
@@ -40,6 +44,7 @@ class Model {
       case "GET":
         return old === undefined ? "$-1\r\n" : `$${old.value.length}\r\n${old.value}\r\n`
       case "SET":
+        this.#touch(key)
         this.entries.set(key, {
           value,
           end: option === "PX" ? this.time + Number(ms) : option && old?.end || undefined
@@ -61,7 +66,7 @@ class Model {
 
 /** A connection, as the manual describes it. */
 class ModelConnection {
-  readonly watched = new Map<string, string | null>()
+  readonly watched = new Map<string, number | undefined>()
   queue: Array<Words> | undefined
   isBroken = false
 
@@ -72,7 +77,7 @@ class ModelConnection {
     if (name === "EXEC" || name === "DISCARD") {
       if (queue === undefined) return "-ERR"
       if (name === "DISCARD" || isBroken) return this.#end(name === "EXEC" ? "-EXECABORT" : "+OK\r\n")
-      const hasChanged = [...this.watched].some(([key, value]) => store.get(key) !== value)
+      const hasChanged = [...this.watched].some(([key, count]) => store.changes.get(key) !== count)
       return this.#end(hasChanged ? "*-1\r\n" : `*${queue.length}\r\n${queue.map((one) => store.run(one)).join("")}`)
     }
     if (queue !== undefined) {
@@ -82,7 +87,9 @@ class ModelConnection {
     }
     if (name === "MULTI") this.queue = []
     if (name === "UNWATCH") this.watched.clear()
-    if (name === "WATCH") { for (const key of rest) if (!this.watched.has(key)) this.watched.set(key, store.get(key)) }
+    if (name === "WATCH") {
+      for (const key of rest) if (!this.watched.has(key)) this.watched.set(key, store.changes.get(key))
+    }
     return store.run(words)
   }
 
@@ -131,7 +138,7 @@ test.each([1, 2, 3])("transactions reply and write as the model does (seed %i)",
       for (const one of [store, gateway]) one.pass(100)
     } else {
       store.run(value === null ? ["DEL", key] : ["SET", key, value])
-      gateway.execute({ op: "swap", from: [], to: [[key, value]] })
+      gateway.execute(value === null ? { op: "delete", key } : { op: "put", key, value })
     }
   }
   const gateway: MemoryGateway = new MemoryGateway(({ op }) =>
@@ -182,25 +189,14 @@ test("of transactions that wait for one key and run in one batch, each sees the 
   expect(gateway.execute({ op: "get", key: "k" })).toBe("13")
 })
 
-test("WATCH and EXEC read the latest values, also on a connection that has asked for stale reads", async () => {
+test("WATCH and EXEC ask the leader, also on a connection that has asked for stale reads", async () => {
   const gateway = new MemoryGateway()
-  const modes: Array<string | undefined> = []
+  const modes: Array<string> = []
   const { read } = gateway.service
   Object.assign(gateway.service, { read: ((...args) => (modes.push(args[2]), read(...args))) satisfies typeof read })
   const terminal = new Terminal(serverOf(gateway), { ...testClient(), read: "stale" })
   await replyTo(terminal, "WATCH k\r\nMULTI\r\nEXEC\r\n", "+OK\r\n+OK\r\n*0\r\n".length)
-  expect(modes.map((mode) => mode ?? "linearizable")).toEqual(["linearizable", "linearizable"])
-})
-
-test.each([
-  ["only in its last byte", `${"x".repeat(255)}a`, `${"x".repeat(255)}b`],
-  ["only in case", "a", "A"],
-  ["only in a space", "a", "a "],
-  ["only as a text", "1", "01"]
-])("EXEC fails if the watched value differs %s", async (_, before, after) => {
-  const commands = [["SET", "k", before], ["WATCH", "k"], ["SET", "k", after], ["MULTI"], ["EXEC"]]
-  expect(await new Terminal(serverOf(new MemoryGateway())).hear(commands.map(encodeCommand).join("")))
-    .toBe(`${"+OK\r\n".repeat(4)}*-1\r\n`)
+  expect(modes.map(readModeOf)).toEqual(["linearizable", "linearizable"])
 })
 
 test("a WATCH that fails keeps the keys that were watched before", async () => {

@@ -16,7 +16,8 @@ const quietChannel = "__keyspace@0__:quiet"
 /** These depend on the state of the connection or change it, or need other keys. Their probes are written below. */
 const probedSpecially: ReadonlySet<string> = new Set(
   `SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE WATCH MULTI EXEC DISCARD QUIT FLUSHDB FLUSHALL LOCKSTEP.LOCK
-  LOCKSTEP.SERVERS LOCKSTEP.WAKEUPS LOCKSTEP.OPEN LOCKSTEP.DO LOCKSTEP.TXN LOCKSTEP.WATCH LOCKSTEP.UNWATCH`.split(/\s+/)
+  LOCKSTEP.SERVERS LOCKSTEP.WAKEUPS LOCKSTEP.UNTRACK LOCKSTEP.OPEN LOCKSTEP.DO LOCKSTEP.TXN LOCKSTEP.WATCH LOCKSTEP.UNWATCH`
+    .split(/\s+/)
 )
 
 /** The example of each other command, on the keys of the loads. */
@@ -35,6 +36,7 @@ export const probes: ReadonlyArray<Pipeline> = [
   // After this command the server takes the connection for that of a library, which retries a locked read by itself.
   [["LOCKSTEP.SERVERS"]],
   [["LOCKSTEP.WAKEUPS"]],
+  [["LOCKSTEP.UNTRACK", "1"]],
   // No load writes this key, so no message comes between the replies.
   [["SUBSCRIBE", quietChannel], ["UNSUBSCRIBE", quietChannel]],
   [["PSUBSCRIBE", quietChannel], ["PUNSUBSCRIBE", quietChannel]],
