@@ -8,7 +8,7 @@ import { profiles } from "./Plan.ts"
 export const gates: ReadonlyArray<string> = [
   // Requests.
   ...["GET", "MGET", "SET", "MSET", "APPEND", "DEL", "PEXPIRE", "PERSIST", "PTTL", "INCR", "INCRBYFLOAT", "RELEASE"]
-    .concat("EXTEND", "KEYS", "DBSIZE")
+    .concat("EXTEND", "KEYS", "DBSIZE", "EXISTS", "FLUSHDB")
     .map((name) => `done.${name}`),
   ...["GET", "SET", "APPEND", "DEL", "SWAP"].map((name) => `library.${name}`),
   "crossShard",

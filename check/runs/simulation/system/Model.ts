@@ -88,7 +88,7 @@ const execute = (
     case "MGET":
       return words.map(valueOf)
     case "EXISTS":
-      return Number(cell !== undefined)
+      return words.filter((other) => other in cells).length
     case "SET":
       if (options.includes("NX") && cell !== undefined) return null
       cells[key] = options[0] === "PX"
@@ -105,8 +105,11 @@ const execute = (
     case "INCRBYFLOAT":
       return (cells[key] = { ...cell, value: numberText(Number(cell?.value ?? 0) + Number(argument)) }).value
     case "DEL":
-      delete cells[key]
-      return Number(cell !== undefined)
+      return words.filter((other) => other in cells && delete cells[other]).length
+    // The words name the keys of the store, and are not sent.
+    case "FLUSHDB":
+      for (const other of words) delete cells[other]
+      return "OK"
     case "PEXPIRE":
       if (cell !== undefined) cells[key] = { ...cell, expiry: expiryIn(Number(argument)) }
       return Number(cell !== undefined)

@@ -107,6 +107,8 @@ export interface SystemPlan {
   readonly startsAlone?: boolean
   /** Whether group 1 has only the first of its servers. The controller still has all of them. */
   readonly hasGroupOfOne?: boolean
+  /** Whether clients race with DEL, EXISTS and FLUSHDB before the events, whose keys a flush would delete. */
+  readonly racesSeveralKeys?: boolean
   /** Whether clients watch and list prefixes. */
   readonly hasWatchers: boolean
   readonly network: Conditions
@@ -293,7 +295,7 @@ const variations = {
     const events: ReadonlyArray<Event> = round % 2 === 0
       ? [work(0, 2500), ...faults, backup(500), { at: 1500, type: "restore" }]
       : [work(0, 1000), { at: 1200, type: "disaster" }, work(1300, 1500)]
-    return { shards: 0, events }
+    return { shards: 0, racesSeveralKeys: true, events }
   },
 
   /** A cluster grows from one server in each log, under load. The added servers get a snapshot. */

@@ -26,6 +26,7 @@ const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
 const pipeline = "src/shell/resp/Pipeline.ts"
+const keyCommands = "src/shell/resp/KeyCommands.ts"
 const multi = "src/shell/resp/TransactionCommands.ts"
 const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
 const comparisons = "src/shell/digests/Comparisons.ts"
@@ -89,6 +90,43 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: wrongReply,
     edits: [
       edit(multi, readWatched, "Effect.forEach(keys, (key) => Effect.map(server.gateway.read([key]), ([v]) => v))")
+    ]
+  },
+  "torn-delete": {
+    title: "DEL deletes the keys of one shard one by one",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [
+      edit(keyCommands, "(key) => shardOfKeys([key], front)", "(key) => key"),
+      edit(keyCommands, "{ concurrency: shardsAtOnce }", "{}")
+    ]
+  },
+  "torn-exists": {
+    title: "EXISTS reads its keys one by one",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [
+      edit(
+        keyCommands,
+        "seen(keys, { read: presenceIn(read) }, server, (values) => integer(values.filter((value) => value !== null).length))",
+        `alone(Effect.map(
+          Effect.forEach(keys, (key) => server.gateway.read([key])),
+          (all) => integer(all.filter(([value]) => value !== null).length)
+        ))`
+      )
+    ]
+  },
+  "listed-flush": {
+    title: "FLUSHDB lists the keys, and then deletes those",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [
+      edit(
+        "src/shell/resp/KeyspaceCommands.ts",
+        `server.gateway.execute({ op: "clear" })`,
+        `Effect.flatMap(readWholeStore(server), ({ data }) =>
+          server.gateway.execute({ op: "remove", keys: ["", ...Table.keys(data)] }))`
+      )
     ]
   },
   "stale-watch": {
