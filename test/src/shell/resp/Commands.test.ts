@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
 import { createHash } from "node:crypto"
 import { describe, expect, test } from "vitest"
+import { keysOf } from "../../../../src/kv/Map.ts"
 import { defaultLimits } from "../../../../src/kv/Limits.ts"
 import { keysOf, valueOf } from "../../../../src/kv/Map.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
@@ -172,11 +173,13 @@ describe("transactions", () => {
 })
 
 describe("what is refused has no effect", () => {
-  test("of many keys some may be deleted when one isn't", async () => {
+  test("a DEL is refused as a whole, unless its keys are in several shards", async () => {
     const gateway = new MemoryGateway((operation) =>
-      operation.op === "delete" && operation.key === "b" ? Effect.fail({ _tag: "Unavailable", message: "why not" }) : Effect.void)
-    await runDialogue([["SET a 1", "+OK"], ["DEL a b", "-UNKNOWN some of the keys may be deleted: why not"], ["DEL b", "-BUSY why not"]],
-      testServer(gateway.service))
+      keysOf(operation).includes("b") ? Effect.fail({ _tag: "Unavailable", message: "why not" }) : Effect.void)
+    const server = testServer(gateway.service)
+    await runDialogue([["SET a 1", "+OK"], ["DEL a b", "-BUSY why not"], ["GET a", "$1 | 1"]], server)
+    await runDialogue([["DEL a b", "-UNKNOWN some of the keys may be deleted: why not"], ["DEL b", "-BUSY why not"]],
+      { ...server, front: { ...server.front, shards: 64 } })
   })
 })
 
@@ -184,7 +187,7 @@ test("DEL, EXISTS and MGET take as many keys as there are", async () => {
   const terminal = new Terminal({ ...testServer(), limits: { key: 64, value: 2 ** 20 } })
   const keys = Array.from({ length: 10_000 }, (_, n) => `k${n}`)
   await terminal.hear(keys.map((key) => `SET ${key} v\r\n`).join(""))
-  expect(await terminal.hear(encodeCommand(["EXISTS", ...keys, "none"]))).toBe(":10000\r\n")
+  expect(await terminal.hear(encodeCommand(["EXISTS", ...keys, "none"]), 100)).toBe(":10000\r\n")
   expect((await terminal.hear(encodeCommand(["MGET", ...keys]), 100)).length).toBe(8 + 10_000 * 7)
   expect((await terminal.hear(encodeCommand(["MGET", ...keys.map(() => "k0")]))).length).toBe(8 + 10_000 * 7)
   expect(await terminal.hear(encodeCommand(["DEL", "none", ...keys]))).toBe(":10000\r\n")
@@ -227,12 +230,12 @@ describe("on all keys", () => {
       ["SELECT 0", "+OK"], ["GET k", "$1 | v"], ["FLUSHALL", "+OK"], ["GET k", "$-1"]
     ], serverOf(new MemoryGateway())))
 
-  test("FLUSHDB deletes many keys in parts", async () => {
+  test("FLUSHDB deletes many keys with one operation", async () => {
     const gateway = new MemoryGateway()
     for (let n = 0; n < 10_001; n++) gateway.execute({ op: "put", key: `${n}`, value: "" })
     gateway.operations.length = 0
     await runDialogue([["FLUSHDB", "+OK"], ["DBSIZE", ":0"]], { ...serverOf(gateway), limits: defaultLimits })
-    expect(gateway.operations).toHaveLength(2)
+    expect(gateway.operations).toEqual([{ op: "clear" }])
   })
 })
 

@@ -138,6 +138,7 @@ export const testClient = (id = 1): Client => ({
   address: `127.0.0.1:${50_000 + id}`,
   since: 0,
   role: "administrator",
+  isServer: false,
   pushes: new Pushes(new PushPool(new ByteBudget(2 ** 28)), () => {}),
   ...atFirst,
   library: { name: "", version: "" },

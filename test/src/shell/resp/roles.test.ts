@@ -35,6 +35,14 @@ test("a read-only client writes neither in a transaction nor after RESET", async
   expect(gateway.operations).toEqual([])
 })
 
+test("only an administrator or a server may clear the store in a session", async () => {
+  const clear = (client: object): Promise<string> =>
+    new Terminal(testServer(), { ...testClient(), ...client }).hear("LOCKSTEP.OPEN 1000\r\nLOCKSTEP.DO 1 1 1 CLEAR\r\n")
+  expect(await clear({ role: "read-write" })).toMatch(/^:1\r\n-NOPERM clear .* administrator; .* read-write/)
+  expect(await clear({ role: "read-write", isServer: true })).toBe(":1\r\n+OK\r\n")
+  expect(await clear({ role: "administrator" })).toBe(":1\r\n+OK\r\n")
+})
+
 test("the server resolves an uncertain expiry through the log for a read-only client, which has no session", async () => {
   const gateway = new MemoryGateway()
   const answer = (): Effect.Effect<Answer<Values>> =>

@@ -7,7 +7,7 @@ import { crc32 } from "node:zlib"
 import { describe, expect, test } from "vitest"
 import { type Storage, StorageError, type StorageRecord } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
-import { changingVersion, fileHeaderLength, frame, frameHeaderLength, framesOf, version, versionIn } from "../../../../src/shell/storage/Frame.ts"
+import { fileHeaderLength, frame, frameHeaderLength, framesOf, version, versionIn } from "../../../../src/shell/storage/Frame.ts"
 import { entriesOf } from "../../../../check/models/raft/Log.ts"
 import { type Choose, chooser, ForgetfulDisk, type Operation } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 import { command, commands, compaction, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
@@ -332,40 +332,29 @@ describe("P10, P15, P17: the files belong together", () => {
     other.put("log-1", Buffer.from("some other program's log, with lines in it\n"))
     expect((await errorOf(other))?.message).toBe("disk/log-1: the file is not a Lockstep storage file")
 
-    for (const another of [3, changingVersion + 1]) {
+    for (const another of [3, version + 1]) {
       const other = disk.get("log-1")
       other.writeUInt32LE(another, 8)
       other.writeUInt32LE(crc32(other.subarray(0, 16)), 16)
       // Whatever follows in that format, if anything.
       for (const bytes of [other, other.subarray(0, 20)]) {
         disk.put("log-1", bytes)
-        expect((await errorOf(disk))?.message).toBe(`disk/log-1: the file has format ${another}; this version reads formats 4 to 6`)
+        expect((await errorOf(disk))?.message).toBe(`disk/log-1: the file has format ${another}; this version reads formats 4 to 7`)
       }
     }
   })
 
-  test("files with a change of members have a version of their own, so that earlier programs refuse them, and no other file has", async () => {
-    const change: StorageRecord = {
-      ...command(2),
-      log: { keep: 1, append: [{ term: 1, type: "configuration", value: JSON.stringify({ voters: [["s1"]], learners: ["s2"] }) }] }
-    }
+  test.each([5, 6])("a log of format %d is continued in a segment of the present format", async (older) => {
     const versions = (disk: ForgetfulDisk) => disk.files.map((name) => `${name} ${versionIn(disk.get(name))}`).sort()
-    expect(versions(await diskWith([[command(1)]], "close"))).toEqual([`log-1 ${version}`])
-    // A file without a record is replaced, one that has some is followed by another.
-    expect(versions(await diskWith([[{ ...change, log: { ...change.log, keep: 0 } }]], "close"))).toEqual([`log-1 ${changingVersion}`])
-    const disk = await diskWith([[command(1)], [change], [command(3)]], "close")
-    expect(versions(disk)).toEqual([`log-1 ${version}`, `log-2 ${changingVersion}`])
-    expect(await loaded(disk)).toEqual(states([command(1), change, command(3)]).at(-1))
-
-    // In a checkpoint, too: the entry, or the configuration of its snapshot.
-    const kept = await diskWith([[command(1)], [change], [compaction(3, 1)]], "close")
-    expect(versions(kept)).toEqual([`checkpoint ${changingVersion}`, `log-3 ${version}`])
-    const { snapshot, ...rest } = compaction(3, 2)
-    const configuration = { voters: [["s1"]], learners: ["s2"] }
-    const replaced = await diskWith([[command(1)], [change], [{ ...rest, snapshot: { ...snapshot!, configuration } }]], "close")
-    expect(versions(replaced)).toEqual([`checkpoint ${changingVersion}`, `log-3 ${version}`])
-    expect((await loaded(replaced))!.snapshot!.configuration).toEqual(configuration)
-    expect(versions(await diskWith([[command(1)], [command(2)], [compaction(3, 2)]], "close"))).toEqual([`checkpoint ${version}`, `log-2 ${version}`])
+    const disk = await diskWith([[command(1)]], "close")
+    const bytes = disk.get("log-1")
+    bytes.writeUInt32LE(older, 8)
+    for (const check of [16, 24]) bytes.writeUInt32LE(crc32(bytes.subarray(0, check)), check)
+    disk.put("log-1", bytes)
+    for (let starts = 0; starts < 2; starts++) {
+      expect(await loaded(disk)).toEqual(states([command(1)]).at(-1))
+      expect(versions(disk)).toEqual([`log-1 ${older}`, `log-2 ${version}`])
+    }
   })
 
   test.each([0, 1, 19, 20, 27])("a file of %d bytes has lost its header", async (length) => {
