@@ -17,10 +17,14 @@ ASSUME Key = {"watched", "other"}
 
 (* The rules. *)
 
+\* The keys that a successful swap writes. A swap that only keeps a key's TTL has checked that the key exists.
+WrittenBySwap(swap) ==
+  LET lives == livesOf(swap)
+  IN {swap.to[n][1] : n \in DOMAIN swap.to} \cup {lives[n][1] : n \in {m \in DOMAIN lives : lives[m][2] # Nil}}
+
 \* Watched.Write: a write counts although it changes no value. A refused write and a retry do not count.
 WrittenBy(before, command, reply) ==
   LET operation == command.operation
-      keys(pairs) == {pairs[n][1] : n \in DOMAIN pairs}
       present == {key \in Key : valueOf(before.data, key) # Nil}
   IN IF reply.status # "OK" \/ command.seq \in DOMAIN before.sessions[command.session].replies THEN {}
      ELSE CASE operation.op = "get" -> {}
@@ -29,7 +33,7 @@ WrittenBy(before, command, reply) ==
             [] operation.op \in {"cas", "delete"} -> IF reply.response THEN {operation.key} ELSE {}
             [] operation.op = "remove" -> keysOf(operation) \cap present
             [] operation.op = "clear" -> present
-            [] operation.op = "swap" -> IF reply.response THEN keys(operation.to) \cup keys(livesOf(operation)) ELSE {}
+            [] operation.op = "swap" -> IF reply.response THEN WrittenBySwap(operation) ELSE {}
 
 \* Watched.Gap: a replica that has skipped entries takes every key for written.
 HasSkipped(noticed, index) == noticed # index
@@ -81,6 +85,7 @@ Operations ==
       get |-> [operation |-> [op |-> "get", key |-> K], when |-> {}],
       expiring |-> [operation |-> swap(<<>>, << <<K, "0">> >>, << <<K, 0>> >>), when |-> always],
       expire |-> [operation |-> swap(<<>>, <<>>, << <<K, 0>> >>), when |-> {"", "0"}],
+      exists |-> [operation |-> swap(<<>>, <<>>, << <<K, Nil>> >>), when |-> {}],
       setAndDelete |-> [operation |-> swap(<<>>, << <<K, Nil>> >>, <<>>), when |-> always],
       compare |-> [operation |-> swap(<< <<K, "0">> >>, << <<"other", "0">> >>, <<>>), when |-> {}]]
 

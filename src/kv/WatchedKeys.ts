@@ -27,6 +27,10 @@ export interface ConditionalSwap extends Swap {
 /** A list of keys, or a test if there may be too many to list. */
 export type Written = ReadonlyArray<string> | ((key: string) => boolean)
 
+/** The keys that a successful swap writes. A swap that only keeps a key's TTL has checked that the key exists. */
+export const WrittenBySwap = (swap: Swap): ReadonlyArray<string> =>
+  [...swap.to, ...livesOf(swap).filter(([, life]) => life !== null)].map(([key]) => key)
+
 /** Watched.Write: a write counts although it changes no value. A refused write and a retry do not count. */
 export const WrittenBy = (before: KV, command: Command, reply: Reply): Written => {
   const { operation, seq, session } = command
@@ -48,7 +52,7 @@ export const WrittenBy = (before: KV, command: Command, reply: Reply): Written =
     case "clear":
       return isPresent
     case "swap":
-      return reply.response === true ? [...operation.to, ...livesOf(operation)].map(([key]) => key) : []
+      return reply.response === true ? WrittenBySwap(operation) : []
   }
 }
 

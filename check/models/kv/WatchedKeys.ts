@@ -49,6 +49,7 @@ export const Operations: Readonly<
   get: { operation: { op: "get", key: K }, when: [] },
   expiring: { operation: swap([], [[K, "0"]], [[K, 0]]), when: always },
   expire: { operation: swap([], [], [[K, 0]]), when: ["", "0"] },
+  exists: { operation: swap([], [], [[K, null]]), when: [] },
   setAndDelete: { operation: swap([], [[K, null]], []), when: always },
   compare: { operation: swap([[K, "0"]], [["other", "0"]], []), when: [] }
 }

@@ -3,7 +3,7 @@ import { requestIn } from "../../kv/Encoding.ts"
 import type { Swap } from "../../kv/Map.ts"
 import type { KV, Reply, Request } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
-import { WrittenBy } from "../../kv/WatchedKeys.ts"
+import { WrittenBy, WrittenBySwap } from "../../kv/WatchedKeys.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { decodeRequest } from "../../shards/Encoding.ts"
 import type { Content } from "../../shards/Group.ts"
@@ -30,7 +30,7 @@ const byTransaction = (before: Content, request: TransactionRequest, after: Cont
     : request.type === "commit"
     ? Table.get(intents, request.id) ?? {}
     : {}
-  return [...to, ...lives].map(([key]) => key)
+  return WrittenBySwap({ op: "swap", from: [], to, lives })
 }
 
 /** Another group may write the keys of a shard that has left, so all of those count as written. */

@@ -42,11 +42,14 @@ describe.each([["without shards", false], ["with shards", true]])("%s", (_, isSh
 
   afterAll(() => cluster.remove())
 
-  test("EXISTS and DEL need no value, although the values exceed a log entry", async () => {
+  test("EXISTS and DEL take values that exceed a log entry, and EXISTS is no write", async () => {
     // The first command of a new cluster finds shards without versions, and so must lock its keys.
     const keys = [...range(9, `{${keyInShard(4, shards, "big")}}`), keyInShard(1, shards, "big")]
     for (const key of keys) expect(await all[0]!(["SET", key, "x".repeat(8e6), "EX", "100000"])).toBe(ok)
+    expect(await all[0]!(["WATCH", keys[0]!])).toBe(ok)
     for (const ask of all.toReversed()) expect(await ask(["EXISTS", ...keys, "absent"])).toBe(":10\r\n")
+    for (const words of [["MULTI"], ["SET", "{big}", "v"]]) await all[0]!(words)
+    expect(await all[0]!(["EXEC"])).toBe(`*1\r\n${ok}`)
     expect(await all[2]!(["TTL", keys[0]!])).toMatch(/^:\d{5,6}\r/)
     expect(await all[2]!(["DEL", ...keys])).toBe(":10\r\n")
   })
