@@ -21,8 +21,8 @@ export interface WatchRequest {
   /** Required in a sharded cluster, and absent otherwise. */
   readonly shard?: Shard | undefined
   /**
-   * `false`: the first view is empty, and only marks the moment from which changes are sent. The watch reports every
-   * expiry, and does not pause for a full connection.
+   * `false`: the first view is empty, and only marks the moment from which changes are sent. The watch reports the
+   * events of each entry, so a key may repeat in a view. It does not pause for a full connection.
    */
   readonly lists: boolean
 }

@@ -3,6 +3,7 @@ import * as Table from "../../kv/Table.ts"
 import type { GroupId } from "../../shards/Configs.ts"
 import type { GroupState } from "../../shards/Machine.ts"
 import { Visible } from "../../shards/Watch.ts"
+import { writtenInGroup } from "../tracking/writtenKeys.ts"
 import type { WatchedReplica } from "../watch/WatchSource.ts"
 import type { GroupReplica } from "./MigrationDriver.ts"
 
@@ -17,6 +18,7 @@ export const watchedGroup = (g: GroupId, replica: GroupReplica): WatchedReplica<
       subscribe,
       onApplied,
       changed: (before, after) => Table.changes(before.shards, after.shards).map(([shard]) => shard),
+      written: writtenInGroup,
       visible: (state, shard) => Visible(state, g, shard),
       timeOf: (state, shard) => state.time + (Table.get(state.ahead, shard) ?? 0)
     })

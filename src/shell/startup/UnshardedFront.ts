@@ -73,6 +73,7 @@ const watchSourceOf = (replica: Replica["Service"]): WatchSource<KV> => {
     subscribe: (listener, options) => replica.subscribe!(listener, options),
     onApplied: (listener) => replica.onApplied!(listener),
     changed: () => [0],
+    written: writtenInStore,
     visible: (kv) => ({ kv }),
     timeOf: (kv) => kv.time
   }

@@ -3,7 +3,6 @@
  * and those with the same prefix share each part. A listing is a comparison with the empty state.
  */
 import type { KeyChange, ViewPart } from "../../client/WatchEvents.ts"
-import * as Table from "../../kv/Table.ts"
 import { isReserved } from "../../shards/LegacyLocks.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison, Progress, Visitor } from "./Comparison.ts"
@@ -17,7 +16,6 @@ import type { Task } from "./Worker.ts"
 
 /** The bytes that count as one unit of cost, so that a slice adds at most 64 KiB and one more change to a part. */
 const bytesPerUnit = 16
-const removalCost = 8
 
 /** A draft is ready when one of its parts has this many bytes, or all of them together have this many changes. */
 const partBytes = 16_384
@@ -97,19 +95,18 @@ export class Cohort {
     return { draft, pairs, rest }
   }
 
-  /** Tells subscribers of these expired keys, and returns their view without the keys. */
-  *expire(view: View, keys: Iterable<string>): Task<View> {
-    let [{ data }, draft, cost] = [view, new Draft(), 0]
-    const common = { isLast: false, epoch: view.epoch }
-    for (const key of keys) {
+  /** Tells subscribers of these changes, in their order. */
+  *notify(changes: Iterable<KeyChange>, epoch: number): Task {
+    let [draft, cost] = [new Draft(), 0]
+    const common = { isLast: false, epoch }
+    for (const change of changes) {
       if (this.watchers.size === 0) break
-      const prefixes = isReserved(key) ? [] : this.watchers.prefixesOf(key)
-      if (prefixes.length > 0) data = Table.remove(data, key)
+      const prefixes = isReserved(change[0]) ? [] : this.watchers.prefixesOf(change[0])
       for (const prefix of prefixes) {
-        draft.add(prefix, [key, null, true])
+        draft.add(prefix, change)
         this.#unfinished.add(prefix)
       }
-      cost += this.watchers.lookups + removalCost * prefixes.length
+      cost += this.watchers.lookups + prefixes.length * (1 + sizeOf(change) / bytesPerUnit)
       if (cost < sliceCost && !draft.isReady) continue
       yield cost
       cost = 0
@@ -117,7 +114,6 @@ export class Cohort {
       draft = new Draft()
     }
     yield* this.send(draft, common)
-    return { ...view, data, ends: Table.empty }
   }
 
   /** Sends each prefix its part. A watcher whose connection is full misses the part, and goes to `onFull`. */

@@ -6,7 +6,7 @@ import type { Sighting } from "../../shards/Watch.ts"
 import { isSettled } from "./Backlog.ts"
 import type { Backlog } from "./Backlog.ts"
 import { Cohort } from "./Cohort.ts"
-import type { Expiry } from "./Expiries.ts"
+import { EventQueue } from "./EventQueue.ts"
 import type { KeyIndex } from "./KeyIndex.ts"
 import { Leg } from "./Leg.ts"
 import type { LegEvents, Position } from "./Leg.ts"
@@ -20,6 +20,7 @@ import type { Task, Worker } from "./Worker.ts"
 
 /** A watcher that has had its opening read, and no view yet. */
 export interface Opening {
+  /** The least index of its first view. */
   readonly read: Index
   readonly since: number
   readonly backlog: Backlog
@@ -44,9 +45,9 @@ export class Feed {
   /** The legs that run, and those of them that begin to run in the next round. */
   readonly #legs = new Set<Leg>()
   readonly #due = new Set<Leg>()
-  /** The expiries that a leg has yet to take, in log order. */
-  expiries: Array<Expiry> = []
-  /** Whether expiries may have gone unnoted. The next round ends the feed. */
+  /** Empty, unless the feed is for subscribers. */
+  readonly queue = new EventQueue()
+  /** Whether events may have gone unnoted. The next round ends the feed. */
   hasGap = false
   /** The number of cohorts that send their last parts. Rounds wait for them, so that cohorts meet at one view. */
   #finishing = 0
@@ -88,8 +89,8 @@ export class Feed {
     const decision = Continue(this.#seen.index, seen)
     if (decision !== "show") return decision === "keep"
     const { kv } = seen.content!
-    const isSame = kv.data === this.#view.data && kv.ends === this.#seen.content!.kv.ends
-      && (this.expiries.at(-1)?.index ?? 0) <= this.#view.index
+    const hasEvents = this.queue.advance(seen.index)
+    const isSame = !hasEvents && kv.data === this.#view.data && kv.ends === this.#seen.content!.kv.ends
     this.#seen = seen
     if (!isSame) this.#view = viewOf(seen.index, kv)
     return true
@@ -107,10 +108,8 @@ export class Feed {
     if (this.#opening.size > 0) this.#startFirstViews()
     for (const leg of this.#due) this.options.worker.add(this.#run(leg))
     this.#due.clear()
-    if (this.expiries.length > 0) {
-      const taken = this.#legs.values().reduce((least, { to }) => Math.min(least, to.index), this.#view.index)
-      if (this.expiries[0]!.index <= taken) this.expiries = this.expiries.filter(({ index }) => index > taken)
-    }
+    if (this.options.forSubscribers)
+      this.queue.dropUpTo(this.#legs.values().reduce((least, { to }) => Math.min(least, to.index), this.#view.index))
     return cost
   }
 
@@ -123,8 +122,8 @@ export class Feed {
 
   #depart(cohort: Cohort, from: View): void {
     const { forSubscribers, keys, worker } = this.options
-    const isBetween = ({ index }: Expiry): boolean => index > from.index && index <= this.#view.index
-    const leg = new Leg(cohort, from, this.#view, forSubscribers ? this.expiries.filter(isBetween) : undefined)
+    const to = this.#view
+    const leg = forSubscribers ? new Leg(cohort, to, to, this.queue.take(from.index)) : new Leg(cohort, from, to)
     this.#legs.add(leg)
     worker.add(this.#run(leg, leg.begin(keys())))
   }

@@ -5,7 +5,9 @@ import type { Index } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { Continue, Open, OpeningRead, ProbeRead, Survives } from "../../shards/Watch.ts"
 import type { Sighting } from "../../shards/Watch.ts"
+import type { AppliedEntry } from "../replica/Replicated.ts"
 import { backlogOf } from "./Backlog.ts"
+import { eventsOf } from "./Events.ts"
 import { Feed } from "./Feed.ts"
 import type { KeyIndex } from "./KeyIndex.ts"
 import { sendCost } from "./Watcher.ts"
@@ -32,7 +34,7 @@ interface Seen<State> {
 }
 
 const noAnswer: Answer<never> = { type: "notLeader", leader: null }
-const skipped: Answer<never> = { type: "notLeader", leader: null, reason: "the server may have missed an expiry" }
+const skipped: Answer<never> = { type: "notLeader", leader: null, reason: "the server may have missed an event" }
 
 const feedId = (shard: Shard, forSubscribers: boolean): number => 2 * shard + Number(forSubscribers)
 
@@ -90,23 +92,25 @@ export class Hub<State> {
     return this.#watchers.size === 0
   }
 
-  /** Notes the expiries of an entry for the subscribers. */
-  applied(index: Index, state: State): void {
-    const before = this.#applied
-    if (before?.index !== index - 1) return this.#skipTo({ state, index })
+  /** Notes the events of an entry for the subscribers. */
+  applied(index: Index, applied: AppliedEntry<State, unknown>): void {
+    // `applied.before` may already lack the keys that expire at the entry.
+    const previous = this.#applied
+    const { state } = applied
+    if (previous?.index !== index - 1) return this.#skipTo({ state, index })
     this.#applied = { state, index }
     if (this.#subscribers.size === 0) return
-    for (const shard of this.#replica.changed(before.state, state)) {
-      const ends = this.#replica.visible(before.state, shard)?.kv.ends
-      const time = this.#replica.visible(state, shard)?.kv.time
+    for (const shard of this.#replica.changed(previous.state, state)) {
       const feed = this.feeds.get(feedId(shard, true))
       if (feed === undefined) continue
-      if (time === undefined) feed.hasGap = true
-      else if (ends !== undefined && ends.least < time) feed.expiries.push({ index, ends, time })
+      const before = this.#replica.visible(previous.state, shard)
+      const after = this.#replica.visible(state, shard)
+      if (before === undefined || after === undefined) feed.hasGap = true
+      else feed.queue.note(index, eventsOf(before.kv, after.kv, this.#replica.written(applied)))
     }
   }
 
-  /** An installed snapshot hides the expiries of the entries that it covers. */
+  /** An installed snapshot hides the events of the entries that it covers. */
   #skipTo(seen: Seen<State>): void {
     this.#applied = seen
     for (const feed of this.feeds.values()) feed.hasGap = feed.options.forSubscribers
@@ -165,10 +169,12 @@ export class Hub<State> {
     if (forSubscribers) this.#subscribers.add(watcher)
     this.#watchers.set(watcher, feed)
     feed.watchers.add(watcher)
+    // The entries that were applied before this moment may have no events, so the first view must include them.
+    const first = forSubscribers ? this.#applied!.index : read.index
     const reading = this.#replica.timeOf(read.state, shard) + read.elapsed
     const backlog = yield* backlogOf(seen.content!, reading, prefix, onLocked && keys())
     onLocked?.(backlog.locks.map(({ key }) => key))
-    if (!watcher.isClosed) feed.open(watcher, { read: read.index, since: now(), backlog })
+    if (!watcher.isClosed) feed.open(watcher, { read: first, since: now(), backlog })
     yield sendCost
   }
 

@@ -4,8 +4,8 @@
  */
 import { Cohort } from "./Cohort.ts"
 import type { Comparison } from "./Comparison.ts"
-import { expiredKeys } from "./Expiries.ts"
-import type { Expiry } from "./Expiries.ts"
+import { changesIn } from "./EventQueue.ts"
+import type { Batch } from "./EventQueue.ts"
 import { madeEntries } from "./KeyIndex.ts"
 import type { KeyIndex } from "./KeyIndex.ts"
 import { emptyView } from "./View.ts"
@@ -29,27 +29,27 @@ export interface LegEvents {
 }
 
 export class Leg {
-  from: View
+  readonly from: View
   readonly to: View
-  /** The expiries between the views, on a leg of subscribers. */
-  readonly expiries: ReadonlyArray<Expiry> | undefined
+  /** The events that lead subscribers to `to`. Their leg has nothing to compare, so its `from` is `to`. */
+  readonly batches: ReadonlyArray<Batch>
   /** The entries that the index has made for a listing. */
   selected = 0
   /** By `done`. */
   readonly #waiting = new Map<number, { readonly cohort: Cohort; readonly position: Position }>()
   #travelling: Cohort | undefined
 
-  constructor(cohort: Cohort, from: View, to: View, expiries: Leg["expiries"]) {
+  constructor(cohort: Cohort, from: View, to: View, batches: Leg["batches"] = []) {
     this.#travelling = cohort
     this.from = from
     this.to = to
-    this.expiries = expiries
+    this.batches = batches
   }
 
-  /** Finds the tables to compare. Only the watchers of the first cohort ever enter the leg. */
+  /** Sends the events, and finds the tables to compare. Only the watchers of the first cohort ever enter the leg. */
   *begin(keys: KeyIndex): Task {
     const cohort = this.#travelling!
-    if (this.expiries !== undefined) this.from = yield* cohort.expire(this.from, expiredKeys(this.expiries))
+    yield* cohort.notify(changesIn(this.batches), this.to.epoch)
     const to = this.from === emptyView ? yield* keys.select(this.to.data, cohort.watchers.prefixes) : this.to.data
     if (to !== this.to.data) this.selected = madeEntries(to)
     this.enter(cohort, { leg: this, rest: { from: this.from.data, to }, done: 0 })

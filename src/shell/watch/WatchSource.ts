@@ -4,7 +4,8 @@ import type { Answer } from "../../client/Servers.ts"
 import type { Time } from "../../kv/Sessions.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import type { Content } from "../../shards/Group.ts"
-import type { Readable, Supervised } from "../replica/Replicated.ts"
+import type { AppliedEntry, Readable, Supervised } from "../replica/Replicated.ts"
+import type { Written } from "../tracking/writtenKeys.ts"
 
 /** The keys of a shard or of the unsharded store, and the transactions that hold some of them. */
 export type Store = Pick<Content, "kv" | "ledger">
@@ -16,6 +17,8 @@ export interface WatchedReplica<State>
   readonly visible: (state: State, shard: Shard) => Store | undefined
   /** The shards that may differ between two states. */
   readonly changed: (before: State, after: State) => Iterable<Shard>
+  /** What an entry has written. An entry that writes keys changes only their shard. */
+  written(applied: AppliedEntry<State, unknown>): Written
   /** The log time of the shard in this state. */
   readonly timeOf: (state: State, shard: Shard) => Time
 }

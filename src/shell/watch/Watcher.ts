@@ -14,7 +14,7 @@ export const sendCost = 128
 export class Watcher {
   readonly prefix: string
   readonly shard: Shard
-  /** A subscriber gets no listing, and hears of every expiry. It never pauses: its connection queues the parts. */
+  /** A subscriber gets no listing, and hears the events of each entry. It never pauses: its connection queues the parts. */
   readonly isSubscriber: boolean
   /** Whether the client waits for the last part of a view, or for its first view. */
   isMidView = true

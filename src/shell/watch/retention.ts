@@ -5,13 +5,16 @@
  * view. States share their unchanged keys, so an old state costs the keys and values that were replaced since, and 300
  * bytes for each. A full connection also holds one part for each watch, at 80 bytes for each change. The server
  * computes that estimate once a second. An installed snapshot shares nothing, so a large one can end all watches of its
- * replica. A subscriber has a queue, and no limit in time. A value that waits for many watchers is held and counted
+ * replica. A subscriber has a queue of events, and no limit in time. A value that waits for many watchers is held and counted
  * once.
  */
 import type { KeyChange } from "../../client/WatchEvents.ts"
+import * as Table from "../../kv/Table.ts"
 import { advance } from "./Comparison.ts"
 import type { Comparison } from "./Comparison.ts"
-import { expiredKeys } from "./Expiries.ts"
+import { eventBytes } from "./EventQueue.ts"
+import type { Batch } from "./EventQueue.ts"
+import { isRemoval, removedKeys } from "./Events.ts"
 import type { Feed } from "./Feed.ts"
 import type { View } from "./View.ts"
 import { sendCost } from "./Watcher.ts"
@@ -23,8 +26,10 @@ import type { Task } from "./Worker.ts"
 const entryBytes = 300
 /** The memory of a change in a part. Its key and its value belong to a state. */
 const changeBytes = 80
-/** The branches that only one noted expiry keeps. */
-const expiryBytes = 1000
+/** The branches that only one `Removal` keeps. */
+const removalBytes = 1000
+/** The place of an event that a later one has replaced. */
+const holeBytes = 8
 
 /** The part of the budget for what this file counts. Redis commands share its first half, and must still find room. */
 export const retainedShare = 3 / 8
@@ -50,16 +55,35 @@ function* unsharedBytes(older: View, newer: View, limit: number): Task<number> {
   return bytes
 }
 
-/** The memory beside the states, by the index of the oldest view that needs it: selected keys and noted expiries. */
+/** The memory of each event, and of each key that it has removed. A value that `current` still has is free. */
+function* sizesIn({ events }: Batch, current: View): Generator<number> {
+  for (const event of events) {
+    if (event === undefined) yield holeBytes
+    else if (isRemoval(event)) {
+      yield removalBytes
+      for (const [key] of removedKeys(event)) yield key.length + (Table.get(event.flushed, key)?.length ?? 0)
+      yield entryBytes * event.flushed.size
+    } else {
+      const [key, value] = event
+      yield eventBytes + key.length + (value === null || value === Table.get(current.data, key) ? 0 : value.length)
+    }
+  }
+}
+
+/** The memory beside the states, by the index of the oldest view that needs it: selected keys and events. */
 function* extraBytes(feed: Feed): Task<ReadonlyMap<number, number>> {
   const extra = new Map<number, number>()
-  for (const { expiries, selected, to } of feed.legs()) {
-    const later = feed.expiries.filter(({ index }) => index > to.index)
-    let bytes = changeBytes * selected + expiryBytes * (later.length + (expiries?.length ?? 0))
-    yield* inSteps(expiredKeys(later), (key) => {
-      bytes += key.length
-      return 1
-    })
+  const counted = new Set<Batch>()
+  for (const { batches, selected, to } of [...feed.legs()].toSorted((a, b) => b.to.index - a.to.index)) {
+    let bytes = changeBytes * selected
+    for (const batch of [...batches, ...feed.queue.after(to.index)]) {
+      if (counted.has(batch)) continue
+      counted.add(batch)
+      yield* inSteps(sizesIn(batch, feed.view), (size) => {
+        bytes += size
+        return 1
+      })
+    }
     extra.set(to.index, (extra.get(to.index) ?? 0) + bytes)
   }
   return extra

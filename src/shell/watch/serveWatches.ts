@@ -70,7 +70,7 @@ export const serveWatches = Effect.fnUntraced(function*<State>(
 
   const follow = (replica: WatchedReplica<State>): void => {
     followed.add(replica)
-    replica.onApplied((index, state) => hubs.get(replica)?.applied(index, state))
+    replica.onApplied((index, _, applied) => hubs.get(replica)?.applied(index, applied))
   }
 
   function* measure(): Task {

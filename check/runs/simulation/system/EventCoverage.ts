@@ -105,7 +105,7 @@ export const gates: ReadonlyArray<string> = [
     .concat("restored", "inParts")
     .map((name) => `views.${name}`),
   ...["partition", "pause", "stall"].map((name) => `watchersLeft.${name}`),
-  ...["set", "del", "expired", "current", "late"].map((name) => `events.${name}`),
+  ...["set", "del", "expired", "current", "late", "changedBack"].map((name) => `events.${name}`),
   "watchEnds.elsewhere",
   "watchEnds.unreachable",
   "connectionsFull"

@@ -20,7 +20,7 @@ import { slowDisks } from "./SlowDisks.ts"
 import { uploadSlowly } from "./SlowUploads.ts"
 import type { Stage } from "./Stage.ts"
 import { addStray } from "./StrayServer.ts"
-import { fallBehind, flood, readSlowly, strand } from "./WatchFaults.ts"
+import { changeBack, fallBehind, flood, readSlowly, strand } from "./WatchFaults.ts"
 import type { Workload } from "./Workload.ts"
 
 /** A restart may lose this much log time, beside the downtime. The server's own constant is under test. */
@@ -123,6 +123,7 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       yield* stallDisk(stage, event.role)
       return wasFault()
     case "strand":
+      yield* stage.watchers!.oneFault.withPermit(changeBack(stage))
       for (const trouble of event.troubles) yield* stage.watchers!.oneFault.withPermit(strand(stage, trouble))
       return wasFault()
     case "fallBehind":

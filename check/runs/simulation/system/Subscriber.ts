@@ -28,12 +28,8 @@ const unknown = Symbol("unknown")
 
 type Knowledge = Map<string, string | typeof exists | typeof unknown>
 
-/**
- * Only the workload's values `v1`, `v2` and so on never repeat. A key that returns to any other value may have no
- * event, because writes are merged.
- */
 const fits = (known: string | symbol | undefined, value: string | undefined): boolean =>
-  known === unknown || known === value || (known !== undefined && value !== undefined && !value.startsWith("v"))
+  known === unknown || known === value
 
 const wordsOf = (value: RespValue): ReadonlyArray<string> =>
   "items" in value ? value.items.map((item) => item.type === "bulk" ? item.value : "") : []
@@ -46,7 +42,8 @@ export class Subscriber {
   /** Absent: the client has no confirmed subscription. */
   #known: Knowledge | undefined
   readonly #patterns = [`${channel}*`]
-  readonly #expired = new Set<string>()
+  /** Each event that the client has heard, as `EVENT KEY`. */
+  readonly #heard = new Set<string>()
   /** The events of its socket, while the client does not read. */
   #unread: Array<() => void> | undefined
 
@@ -94,19 +91,35 @@ export class Subscriber {
       for (let n = 0; n < floodPatterns; n++) this.#patterns.push(`${channel}*${word}`.padEnd(200 + n, "*"))
       yield* Effect.forkScoped(this.run)
       yield* this.awaitCurrent("after it has started")
-      const known = this.#known
-      this.#unread = []
-      yield* writes
-      for (const callback of this.#unread) callback()
-      this.#unread = undefined
-      const missed = (): string | undefined => timers.find((key) => !this.#expired.has(key))
-      for (const end = world.now + catchUpLimitMs; world.now < end; yield* Effect.sleep(25)) {
-        if (this.#known !== known) return
-        if (missed() === undefined) return world.happens("events.late")
-      }
-      world.violate("NoEventIsMissed", `a slow subscriber is connected, and has not heard that ${missed()} expired`)
+      const unreadWrites = Effect.gen({ self: this }, function*() {
+        this.#unread = []
+        yield* writes
+        for (const callback of this.#unread) callback()
+        this.#unread = undefined
+      })
+      if (yield* this.hears(timers.map((key) => `expired ${key}`), unreadWrites)) world.happens("events.late")
     },
     Effect.scoped
+  )
+
+  /**
+   * NoEventIsMissed: the subscribed client hears these events of `writes`, each given as `EVENT KEY`. The result is
+   * false if it loses its connection first.
+   */
+  readonly hears = Effect.fnUntraced(
+    { self: this },
+    function*(events: ReadonlyArray<string>, writes: Effect.Effect<void>) {
+      const [world, known] = [this.#world, this.#known]
+      this.#heard.clear()
+      yield* writes
+      const missed = (): string | undefined => events.find((event) => !this.#heard.has(event))
+      for (const end = world.now + catchUpLimitMs; world.now < end; yield* Effect.sleep(25)) {
+        if (known === undefined || this.#known !== known) return false
+        if (missed() === undefined) return true
+      }
+      world.violate("NoEventIsMissed", `the subscriber is connected, and has not heard "${missed()}"`)
+      return false
+    }
   )
 
   /** `undefined`: a shard is in flight. */
@@ -120,7 +133,7 @@ export class Subscriber {
     const world = this.#world
     world.happens(`events.${event}`)
     if (isInternal(key)) world.violate("RepliesFit", `the subscriber hears of ${JSON.stringify(key)}`)
-    if (event === "expired") this.#expired.add(key)
+    this.#heard.add(`${event} ${key}`)
     if (event !== "set") return void known.delete(key)
     const content = world.newest(shardOf(key, world.shards))
     known.set(key, content === undefined ? unknown : Table.get(content.kv.data, key) ?? exists)

@@ -63,6 +63,31 @@ export const strand = Effect.fnUntraced(function*(stage: Stage, trouble: Trouble
   world.stalled.delete(id)
 })
 
+/** Keys change and change back while a subscriber's server is stopped, so it applies those entries in one turn. */
+export const changeBack = Effect.fnUntraced(function*(stage: Stage) {
+  const { workload, world } = stage
+  const id = yield* findServer(stage)
+  if (id === undefined) return
+  const others = world.ids.filter((other) => other !== id)
+  const [modes, locks] = [workload.probeKeys("mode", world.shards), workload.probeKeys("lock", world.shards)]
+  const send = (commands: ReadonlyArray<ReadonlyArray<string>>): Effect.Effect<void> =>
+    insist(stage, "a change", (client) => client.send(commands), others)
+  const set = (keys: ReadonlyArray<string>, value: string) => keys.map((key) => ["SET", key, value])
+  yield* send(set(modes, "on"))
+  const subscriber = new Subscriber(world, world.chance.branch())
+  subscriber.servers = [id]
+  yield* Effect.forkScoped(subscriber.run)
+  yield* subscriber.awaitCurrent(`after it has connected to ${id}`)
+  const writes = Effect.gen(function*() {
+    world.pause(id)
+    yield* send([...set(modes, "off"), ...set(locks, "held")])
+    yield* send([...set(modes, "on"), ...locks.map((key) => ["DEL", key])])
+    world.resume(id)
+  })
+  const events = [...[...modes, ...locks].map((key) => `set ${key}`), ...locks.map((key) => `del ${key}`)]
+  if (yield* subscriber.hears(events, writes)) world.happens("events.changedBack")
+}, Effect.scoped)
+
 /** A server with watchers misses entries that the others discard, and catches up from a snapshot. */
 export const fallBehind = Effect.fnUntraced(function*(stage: Stage) {
   const { world } = stage

@@ -646,7 +646,13 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "unnoted-expiry": ofWatch(
     "a server does not note the expiries of an entry",
     ["NoEventIsMissed"],
-    edit("src/shell/watch/Hub.ts", "ends.least < time", "time < 0")
+    edit("src/shell/watch/Events.ts", "ends.least < time || flushed", "flushed")
+  ),
+  "compared-events": ofWatch(
+    "a subscriber hears of expiries and of the differences between views, and so not of a key that changes back",
+    ["NoEventIsMissed"],
+    edit("src/shell/watch/Feed.ts", "new Leg(cohort, to, to,", "new Leg(cohort, from, to,"),
+    edit("src/shell/watch/EventQueue.ts", "removedKeys(event) : [event]", "removedKeys(event) : []")
   ),
   "silent-gap": ofWatch(
     "a subscriber's connection stays open when its watch ends",

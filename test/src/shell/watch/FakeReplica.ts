@@ -32,10 +32,14 @@ export class FakeReplica implements WatchedReplica<State> {
   readonly listeners = new Set<(applied: Applied<State>) => void>()
   readonly locked = new Set<string>()
 
-  #onApplied: ((index: number, state: State) => void) | undefined
+  /** How often the server has asked for the keys of an entry. */
+  inspections = 0
+
+  #onApplied: Parameters<WatchedReplica<State>["onApplied"]>[0] | undefined
 
   readonly onApplied: WatchedReplica<State>["onApplied"] = (listener) => void (this.#onApplied = listener)
   readonly changed = (): ReadonlyArray<number> => [0]
+  readonly written = ({ reply }): ReadonlyArray<string> => (this.inspections++, reply)
   readonly visible = (state: State): State => state
   readonly timeOf = (state: State): number => state!.kv.time
 
@@ -54,16 +58,21 @@ export class FakeReplica implements WatchedReplica<State> {
     for (const listener of this.listeners) listener({ state, index, term: 1, leader: "s1" })
   }
 
-  apply(state: State): void {
+  /** Applies an entry that writes these keys, and is not durable yet. */
+  applyUnsaved(state: State, keys: ReadonlyArray<string>): void {
+    const before = this.state
     this.state = state
-    this.index++
-    this.#onApplied?.(this.index, state)
+    this.#onApplied?.(++this.index, state, { before, state, reply: keys })
+  }
+
+  apply(state: State, keys: ReadonlyArray<string> = []): void {
+    this.applyUnsaved(state, keys)
     this.notify(state, this.index)
   }
 
   write(changes: ReadonlyArray<Said>): void {
     const { kv } = this.state!
-    this.apply({ ...this.state, kv: { ...kv, data: written(kv.data, changes) } })
+    this.apply({ ...this.state, kv: { ...kv, data: written(kv.data, changes) } }, changes.map(([key]) => key))
   }
 }
 
