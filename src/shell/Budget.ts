@@ -44,6 +44,8 @@ export class ByteBudget {
   readonly sleepers = new Set<() => void>()
   /** How often a request or a reply did not fit. */
   shortages = 0
+  /** The heap of the keys that this process tracks for WATCH. It may reach `limit`, beside the data in transit. */
+  watchedBytes = 0
   #held = 0
 
   constructor(limit: number, options: BudgetOptions = {}) {

@@ -169,8 +169,8 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
         if (value === null) return nil
         const ttl = isPersist ? undefined : parsePositiveTtlMs(units[name as keyof typeof units], word!, "getex")
         if (typeof ttl === "object") return ttl
-        if (ttl === undefined) view.set(key!, value)
-        else setTtl(view, key!, ttl)
+        if (ttl !== undefined) setTtl(view, key!, ttl)
+        else if (view.left(key!) !== null) view.set(key!, value)
       }
       return value === null ? nil : bulk(value)
     }

@@ -172,7 +172,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       return found !== undefined && here.get(found.g)!.seen()?.leader === found.replica.id
     }))
 
-  const [holds, random] = [new Holds((yield* Budget).limit), yield* Random.Random]
+  const [holds, random] = [new Holds(yield* Budget), yield* Random.Random]
   const tracked = new WeakMap<GroupReplica, TrackedKeys<GroupState, GroupReply>>()
   const trackedIn = (replica: GroupReplica): TrackedKeys<GroupState, GroupReply> => {
     if (!tracked.has(replica))

@@ -91,7 +91,7 @@ export const layerFront = Layer.effect(
   Effect.gen(function*() {
     const replica = yield* Replica
     const queue = new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))
-    const [holds, random] = [new Holds((yield* Budget).limit), yield* Random.Random]
+    const [holds, random] = [new Holds(yield* Budget), yield* Random.Random]
     let keys: TrackedKeys<KV, Reply> | undefined
     const tracked = (): TrackedKeys<KV, Reply> =>
       keys ??= new TrackedKeys<KV, Reply>({ holds, random, onApplied: replica.onApplied!, writtenBy: writtenInStore })

@@ -2,9 +2,10 @@
  * The registrations of WATCH in this process. A *hold* is one connection's, from its first WATCH until EXEC, DISCARD,
  * UNWATCH or its end. A key is tracked while any hold has it.
  */
+import type { ByteBudget } from "../Budget.ts"
 
 /** The heap that a hold, or one of its keys, takes beside the key's bytes. */
-export const overheadBytes = 256
+const overheadBytes = 256
 
 /** The replica that tracks some of a hold's keys. */
 export interface Tracker {
@@ -17,16 +18,11 @@ interface Hold {
 }
 
 export class Holds {
-  readonly #maxBytes: number
+  readonly #budget: Pick<ByteBudget, "limit" | "watchedBytes">
   readonly #holds = new Map<string, Hold>()
-  #bytes = 0
 
-  constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes
-  }
-
-  get bytes(): number {
-    return this.#bytes
+  constructor(budget: Pick<ByteBudget, "limit" | "watchedBytes">) {
+    this.#budget = budget
   }
 
   /**
@@ -35,9 +31,8 @@ export class Holds {
    */
   open(id: string): boolean {
     if (this.#holds.has(id)) return true
-    if (this.#bytes + overheadBytes > this.#maxBytes) return false
+    if (!this.#take(overheadBytes)) return false
     this.#holds.set(id, { keys: new Map(), bytes: overheadBytes })
-    this.#bytes += overheadBytes
     return true
   }
 
@@ -47,11 +42,10 @@ export class Holds {
     const held = hold?.keys.get(tracker) ?? new Set<string>()
     const added = [...new Set(keys)].filter((key) => !held.has(key))
     const bytes = added.reduce((sum, key) => sum + key.length + overheadBytes, 0)
-    if (hold === undefined || this.#bytes + bytes > this.#maxBytes) return undefined
+    if (hold === undefined || !this.#take(bytes)) return undefined
     for (const key of added) held.add(key)
     hold.keys.set(tracker, held)
     hold.bytes += bytes
-    this.#bytes += bytes
     return added
   }
 
@@ -59,7 +53,13 @@ export class Holds {
     const hold = this.#holds.get(id)
     if (hold === undefined) return
     this.#holds.delete(id)
-    this.#bytes -= hold.bytes
+    this.#budget.watchedBytes -= hold.bytes
     for (const [tracker, keys] of hold.keys) for (const key of keys) tracker.drop(key)
+  }
+
+  #take(bytes: number): boolean {
+    const fits = this.#budget.watchedBytes + bytes <= this.#budget.limit
+    if (fits) this.#budget.watchedBytes += bytes
+    return fits
   }
 }

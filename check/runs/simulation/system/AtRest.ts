@@ -17,6 +17,7 @@ const leftAt = (world: SystemWorld, id: ServerId): ReadonlyArray<string> => {
   const sum = (counts: ReadonlyArray<number>): number => counts.reduce((total, count) => total + count, 0)
   const counts: Readonly<Record<string, number>> = {
     "bytes of its budget": world.budgets.get(id)!.held,
+    "bytes of watched keys": world.budgets.get(id)!.watchedBytes,
     "requests that wait for the log": sum(statuses.map(({ waiting }) => waiting)),
     "messages for running peers": sum(peers.map(([, { out }]) => out.waiting)),
     "sockets of clients that have gone": world.sockets.connectionsAt(id).abandoned

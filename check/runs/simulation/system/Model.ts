@@ -25,6 +25,8 @@ export type TimedRequest = Request & { readonly from: number; readonly to: numbe
 export const never = 1e12
 /** The output of an EXEC whose watched keys have changed. */
 export const aborted = "aborted"
+/** The output of an EXEC that has replied null after a fault, for which no key need have changed. */
+export const disrupted = "disrupted"
 /** Stands for a reply that the client library does not pass on. */
 export const unseen = "unseen"
 
@@ -46,7 +48,7 @@ interface Cell {
   readonly expiry?: { readonly ttlMs: number; readonly earliest: number; readonly latest: number }
 }
 
-/** By key; also by names of their own for a key's copy in a backup, and for what a WATCH saw. */
+/** By key; also by names of their own for a key's copy in a backup, and for whether a WATCH has met a change. */
 type Cells = Record<string, Cell>
 
 /** The possible maps, each as JSON, sorted. */
@@ -114,7 +116,7 @@ const execute = (
       if (cell !== undefined) cells[key] = { ...cell, expiry: expiryIn(Number(argument)) }
       return Number(cell !== undefined)
     case "PERSIST":
-      if (cell !== undefined) cells[key] = { value: cell.value }
+      if (cell?.expiry !== undefined) cells[key] = { value: cell.value }
       return Number(cell?.expiry !== undefined)
     case "PTTL": {
       if (cell?.expiry === undefined) return cell === undefined ? -2 : -1
@@ -180,20 +182,22 @@ const perform = (before: Cells, x: Operation, timing: Timing, waived: Waived | u
   const cells = { ...before }
   const isUnknown = x.return === null
   if (commands[0]![0] === "WATCH") {
-    // WATCH compares values.
-    cells[watch!] = { value: watchedValues(cells, watch!) }
+    cells[watch!] = { value: "unchanged" }
     return cells
   }
   if (watch !== undefined) {
     const seen = cells[watch]
     if (seen === undefined) return undefined
     delete cells[watch]
-    const hasChanged = seen.value !== watchedValues(cells, watch)
-    if (hasChanged) return isUnknown || x.output === aborted ? cells : undefined
+    if (x.output === disrupted) return cells
+    if (seen.value === "changed") return isUnknown || x.output === aborted ? cells : undefined
   }
   if (x.output === aborted) return undefined
   const fits = commands.every((words, n) => {
+    const earlier = { ...cells }
     const expected = execute(cells, words, request, timing, waived)
+    // Every write makes a new cell, also for an equal value.
+    for (const key of words) if (cells[key] !== earlier[key]) Object.assign(cells, noticed(cells, key))
     const reply = isUnknown ? unseen : (x.output as ReadonlyArray<Json>)[n]!
     if (reply === unseen) return true
     return typeof expected === "function" ? expected(reply) : JSON.stringify(expected) === JSON.stringify(reply)
@@ -206,7 +210,11 @@ export const watchName = (keys: Words, nth: number): string => `${keys.join(" ")
 
 const watchedKeys = (watch = ""): Words => watch.split(" ").filter(isKey)
 
-const watchedValues = (cells: Cells, watch: string): string => watchedKeys(watch).map((key) => cells[key]?.value).join()
+/** The cells of the watches that have the key, after it was written or has expired. */
+const noticed = (cells: Cells, key: string): Cells => {
+  const watches = Object.keys(cells).filter((name) => name.includes(" watch ") && watchedKeys(name).includes(key))
+  return Object.fromEntries(watches.map((name) => [name, { value: "changed" }]))
+}
 
 /** The maps that the request may find: each of its keys has expired or not, as far as the times allow. */
 const withExpiries = (cells: Cells, request: TimedRequest, waived: Waived | undefined): ReadonlyArray<Cells> => {
@@ -225,7 +233,7 @@ const withExpiries = (cells: Cells, request: TimedRequest, waived: Waived | unde
     const mayBeGone = to >= cell.expiry.earliest || waived === "NeverEarly"
     all = all.map((one) => without(one, key, expired)).flatMap((others) => [
       ...mayBeThere ? [{ ...others, [key]: cell }] : [],
-      ...mayBeGone ? [revives ? { ...others, [expired]: cell } : others] : []
+      ...mayBeGone ? [{ ...others, ...noticed(others, key), ...revives && { [expired]: cell } }] : []
     ])
   }
   return all

@@ -309,6 +309,7 @@ export class Sockets {
   /** By server and port. */
   readonly #listeners = new Map<string, Listener>()
   readonly #open = new Set<Socket>()
+  readonly #forwardings: Array<Socket> = []
   readonly #microtasks: Array<() => void> = []
   #lastPort = 0
 
@@ -330,6 +331,11 @@ export class Sockets {
     return [...this.#open].filter(({ isClosed, isOfClientPort, owner }) =>
       isOfClientPort && !isClosed && owner.address === server
     )
+  }
+
+  /** How many of the connections have ended that servers have opened to each other's client ports. */
+  get endedForwardings(): number {
+    return this.#forwardings.filter(({ isClosed, peer }) => isClosed || peer!.isClosed).length
   }
 
   /** The bytes that a server has read from its open connections since its last reply on each. */
@@ -395,6 +401,7 @@ export class Sockets {
       accepted.peer = socket
       socket.peer = accepted
       this.#open.add(socket).add(accepted)
+      if (accepted.isOfClientPort && this.#listeners.has(`${owner.address} ${peerPort}`)) this.#forwardings.push(socket)
       accepted.signal(() => listener.accept(accepted))
       socket.signal(() => socket.emit("connect"))
     }

@@ -22,7 +22,7 @@ describe("A known bug", () => {
     "dead-home",
     "recreated-group",
     "endless-lease",
-    "torn-watch",
+    "unapplied-write",
     "torn-delete",
     "torn-exists",
     "listed-flush",

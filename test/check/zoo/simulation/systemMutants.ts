@@ -28,7 +28,7 @@ const limits = "src/kv/Limits.ts"
 const pipeline = "src/shell/resp/Pipeline.ts"
 const keyCommands = "src/shell/resp/KeyCommands.ts"
 const multi = "src/shell/resp/TransactionCommands.ts"
-const readWatched = "readStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length))"
+const tracked = "src/shell/tracking/TrackedKeys.ts"
 const comparisons = "src/shell/digests/Comparisons.ts"
 const salvage = "src/shell/backup/salvage.ts"
 const survivor = "src/shell/replica/survivorState.ts"
@@ -84,12 +84,24 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["OneDecision"],
     edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
   },
-  "torn-watch": {
-    title: "WATCH reads its keys one by one, and sees half of a cross-shard write",
+  "unapplied-write": {
+    title: "the leader judges EXEC without the entries that it has not applied yet",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit("src/kv/WatchedKeys.ts", " && !isWrittenAhead(key)", "")]
+  },
+  "unnoticed-commit": {
+    title: "WATCH misses a write that a cross-shard transaction commits",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit("src/shell/tracking/writtenKeys.ts", "Table.get(intents, request.id) ?? {}", "{}")]
+  },
+  "watched-neighbour": {
+    title: "EXEC fails after a write of any watched key, also of another client's",
     profile: "contention",
     properties: wrongReply,
     edits: [
-      edit(multi, readWatched, "Effect.forEach(keys, (key) => Effect.map(server.gateway.read([key]), ([v]) => v))")
+      edit(tracked, "written.filter((key) => this.#keys.has(key))", "written.length > 0 ? [...this.#keys.keys()] : []")
     ]
   },
   "torn-delete": {
@@ -129,17 +141,17 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       )
     ]
   },
-  "stale-watch": {
-    title: "WATCH reads the state that its server has applied",
-    profile: "contention",
-    properties: wrongReply,
-    edits: [edit(multi, readWatched, `server.gateway.read(keys, undefined, "stale")`)]
-  },
   "first-watched": {
-    title: "EXEC compares only the first watched key",
+    title: "EXEC depends only on the first watched key",
     profile: "contention",
     properties: wrongReply,
-    edits: [edit(multi, "watched.filter(", "watched.slice(0, 1).filter(")]
+    edits: [edit(multi, "client.watched.add(gateway, added,", "client.watched.add(gateway, added.slice(0, 1),")]
+  },
+  "kept-hold": {
+    title: "a server does not tell the leader that a WATCH has ended",
+    profile: "contention",
+    properties: ["AtRest"],
+    edits: [edit("src/shell/startup/LocalRouting.ts", "others.untrack!(id)", "")]
   },
   "lock-leftover": {
     title: "LOCKSTEP.LOCK ignores EPHEMERAL",

@@ -124,7 +124,7 @@ describe("transactions", () => {
     const terminal = new Terminal(testServer(gateway.service))
     expect(await terminal.hear("MULTI\r\nSET k 1\r\nINCR k\r\nINCR l\r\nGET k\r\nPING\r\nDEL m l\r\nEXEC\r\nGET k\r\n"))
       .toBe(`${["+OK", ...Array(6).fill("+QUEUED"), "*6", "+OK", ":2", ":1", "$1", "2", "+PONG", ":1", "$1", "2"].join("\r\n")}\r\n`)
-    expect(gateway.operations.filter(({ op }) => op !== "get")).toEqual([{ op: "swap", from: [["l", null], ["m", null]], to: [["k", "2"]] }])
+    expect(gateway.operations.filter(({ op }) => op !== "get")).toEqual([{ op: "swap", from: [["l", null], ["m", null]], to: [["k", "2"], ["l", null]] }])
   })
 
   test("one after the other", () =>
@@ -154,14 +154,14 @@ describe("transactions", () => {
       .toBe(`+OK\r\n+QUEUED\r\n+QUEUED\r\n-ERR transaction of more than 640 bytes\r\n${crossed}\r\n$-1\r\n`)
   })
 
-  test("a watched key that has another value forbids it, once", async () => {
+  test("a watched key that was written forbids it, once", async () => {
     const server = testServer()
     const [mine, other] = [new Terminal(server), new Terminal(server, testClient(2))]
     const transaction = "MULTI\r\nSET l mine\r\nEXEC\r\n"
     const done = "+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n"
     const not = "+OK\r\n+QUEUED\r\n*-1\r\n"
     for (const [typed, between, answer] of [
-      ["WATCH k", "SET k 1", not], ["WATCH k m", "SET k 1", done], ["WATCH k m", "DEL k", not], ["WATCH k", "SET m 1", done],
+      ["WATCH k", "SET k 1", not], ["WATCH k m", "SET k 1", not], ["WATCH k m", "DEL k", not], ["WATCH k", "SET m 1", done],
       ["WATCH k\r\nUNWATCH", "SET k 2", done], ["WATCH k\r\nMULTI\r\nDISCARD", "SET k 3", done]
     ] as const) {
       await mine.hear(`${typed}\r\n`)

@@ -32,7 +32,7 @@ export class MemoryGateway {
   kv: KV = InitKV
   readonly operations: Array<Operation> = []
   readonly service: Gateway["Service"]
-  readonly holds = new Holds(2 ** 28)
+  readonly holds = new Holds(new ByteBudget(2 ** 28))
   #onApplied
   /** Each operation is an entry, and the reply to it lists the keys that it has written. */
   readonly #tracked = new TrackedKeys({

@@ -13,7 +13,9 @@ type Commands = ReadonlyArray<ReadonlyArray<string>>
 /** Every key has the value 1 and no TTL, and every write succeeds. */
 const gateway = Gateway.of({
   execute: () => Effect.succeed(true),
-  read: (keys, _, mode) => Effect.succeed(keys.map(() => mode === "ends" ? "0  1" : "1")),
+  read: (keys, _, mode) =>
+    Effect.succeed(keys.map(() => mode === "ends" ? "0  1" : mode?.startsWith("track") ? "v " : "1")),
+  untrack: () => {},
   free: () => Effect.void
 })
 
@@ -52,12 +54,12 @@ test("a BITOP of more keys than fit on the stack is accepted", () => run([["BITO
 
 test.each(["MSETNX", "MGET", "WATCH"])("the timeout of %s grows with its keys", async (name) => {
   const timeouts: Array<number | undefined> = []
-  const read: typeof gateway.read = (keys, timeout) => {
+  const read: typeof gateway.read = (keys, timeout, mode) => {
     timeouts.push(timeout)
-    return gateway.read(keys)
+    return gateway.read(keys, timeout, mode)
   }
-  const terminal = new Terminal({ ...testServer({ ...gateway, read }), limits: { key: 64, value: 2 ** 23 } })
   for (const count of [2, 2000]) {
+    const terminal = new Terminal({ ...testServer({ ...gateway, read }), limits: { key: 64, value: 2 ** 23 } })
     await terminal.hear(encodeCommand([name, ...keysUpTo(count).flatMap((key) => name === "MSETNX" ? [key, ""] : key)]))
   }
   expect(timeouts).toEqual([1000, 1100])

@@ -11,7 +11,9 @@ test("an absent key with the prefix of epochs is absent, and locks still get tok
   const [store, replica] = [new MemoryGateway(), memoryReplica()]
   const plain = (keys: ReadonlyArray<string>) => keys.map((key) => readValue(BeginEpoch(store.kv, 1, 500), key))
   const read: Gateway["Service"]["read"] = (keys, patience, mode) =>
-    mode === "ends" ? store.service.read(keys, patience, mode) : Effect.sync(() => plain(keys))
+    mode === "ends" || mode?.startsWith("track")
+      ? store.service.read(keys, patience, mode)
+      : Effect.sync(() => plain(keys))
   const key = String.raw`"\x00epoch1"`
   return runDialogue(
     [

@@ -4,7 +4,7 @@ import type { Json, Operation } from "../../../../../entries/linearizability.ts"
 import { ExpiryDelays } from "../../../../../check/runs/simulation/system/ExpiryDelays.ts"
 import type { Grant } from "../../../../../check/runs/simulation/system/History.ts"
 import { judgeHistory, judgeLocks } from "../../../../../check/runs/simulation/system/HistoryCheck.ts"
-import { aborted, never, watchName } from "../../../../../check/runs/simulation/system/Model.ts"
+import { aborted, disrupted, never, watchName } from "../../../../../check/runs/simulation/system/Model.ts"
 
 const drift = 0.05
 
@@ -85,6 +85,16 @@ describe("A transaction", () => {
       verdict([at(0, "WATCH k0a", "OK", watch), at(20, between, ["OK"]), at(40, "DEL k0c", output, watch)])
     expect([ending("SET k0a 1", aborted), ending("SET k0b 1", [0])]).toEqual([undefined, undefined])
     expect([ending("SET k0a 1", [0]), ending("SET k0b 1", aborted)]).toEqual(["Linearizability", "Linearizability"])
+    expect(ending("SET k0b 1", disrupted)).toBeUndefined()
+  })
+
+  it("is aborted by a key that is set and deleted, and not by the deletion of an absent key", () => {
+    const watch = watchName(["k0a"], 1)
+    const ending = (between: ReadonlyArray<ReturnType<typeof at>>, output: Json) =>
+      verdict([at(0, "WATCH k0a", "OK", watch), ...between, at(60, "DEL k0c", output, watch)])
+    const [changesBack, refused] = [[at(20, "SET k0a 1", ["OK"]), at(40, "DEL k0a", [1])], [at(20, "DEL k0a", [0])]]
+    expect([ending(changesBack, aborted), ending(refused, [0])]).toEqual([undefined, undefined])
+    expect([ending(changesBack, [0]), ending(refused, aborted)]).toEqual(["Linearizability", "Linearizability"])
   })
 })
 
