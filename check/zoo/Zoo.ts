@@ -123,7 +123,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
 
 /** Those of the TypeScript and of the specification, by name. */
 const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...readsProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
-const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "rehearsals", "digests", "transactions", "watch", "origins-stray"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
+const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "versions", "migrations", "rehearsals", "digests", "transactions", "watch", "exec-writes", "origins-stray"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
 const properties = [...new Set([...usual, ...ofShards, ...livenessNames])]
 
 /** Those that must each be violated by a mutant, and by a pair in TLC. */

@@ -217,5 +217,22 @@ export const topics: ReadonlyArray<Topic> = [
       "Watch.Probe":
         "A server with watches regularly makes a linearizable read. If these reads keep failing, the server may be cut off, so it ends its watches, and their clients go elsewhere."
     }
+  },
+  {
+    title: "Redis's WATCH",
+    introduction:
+      "A client reads a balance of 100, and writes 90 unless someone else has written it meanwhile. For such a [transaction](../reference/redis.md#transactions), the leader keeps a version of each watched key in memory.",
+    rules: {
+      "Watched.Write":
+        "Each write gives a watched key a new version, also a write of the same value. A refused write and a retry do not.",
+      "Watched.Gap":
+        "A server that installs a snapshot has missed writes, so it gives every watched key a new version.",
+      "Watched.Expiry":
+        "The transaction compares the expiry times of its watched keys in the log, so it fails if one of them has expired.",
+      "Watched.Ahead":
+        "The leader compares the versions when it appends the transaction. It first applies the earlier entries of its log to a copy of the state, because they take effect before the transaction.",
+      "Watched.Fail":
+        "If a version differs or is unknown, the leader appends a transaction that fails, under the same sequence number. An earlier copy may have taken effect, and the session then returns that result."
+    }
   }
 ]

@@ -22,6 +22,7 @@ import { transactionsMutants } from "./transactions.ts"
 import { unsavedMutants } from "./unsaved.ts"
 import { versionsMutants } from "./versions.ts"
 import { watchMutants } from "./watch.ts"
+import { watchedKeysMutants } from "./watchedKeys.ts"
 
 export { emptyHeartbeats } from "./replication.ts"
 
@@ -46,6 +47,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...versionsMutants,
   ...digestsMutants,
   ...watchMutants,
+  ...watchedKeysMutants,
   ...originsMutants,
   ...runtimeMutants
 ]
