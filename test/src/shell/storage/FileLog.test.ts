@@ -351,9 +351,9 @@ describe("P10, P15, P17: the files belong together", () => {
     bytes.writeUInt32LE(older, 8)
     for (const check of [16, 24]) bytes.writeUInt32LE(crc32(bytes.subarray(0, check)), check)
     disk.put("log-1", bytes)
-    for (let starts = 0; starts < 2; starts++) {
-      expect(await loaded(disk)).toEqual(states([command(1)]).at(-1))
-      expect(versions(disk)).toEqual([`log-1 ${older}`, `log-2 ${version}`])
+    for (let starts = 0, current = disk; starts < 2; starts++, current = current.copy()) {
+      expect(await loaded(current)).toEqual(states([command(1)]).at(-1))
+      expect(versions(current)).toEqual([`log-1 ${older}`, `log-2 ${version}`])
     }
   })
 
