@@ -49,6 +49,7 @@ export const unprovedInShards: Readonly<Record<string, string>> = {
   "Intents.Restored": "restores stay bounded",
   "Intents.votes": "only the decoders use this list",
   "Ledger.transactionId": "it builds the id that the trusted homeOf and slotOf take apart",
+  "Ledger.firstHoldMs": "it is a timeout, and the theorems hold for any",
   "Ledger.intentBytes": "only the quota uses it",
   "Ledger.withChange": "it is a part of the trusted joined"
 }
