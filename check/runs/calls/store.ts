@@ -2,7 +2,7 @@
 import * as Client from "../../../src/kv/Client.ts"
 import * as Epochs from "../../../src/kv/Epochs.ts"
 import * as LogTime from "../../../src/kv/LogTime.ts"
-import { given } from "../../../src/kv/Map.ts"
+import { given, keysOf } from "../../../src/kv/Map.ts"
 import * as Sessions from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import * as Watch from "../../../src/shards/Watch.ts"
@@ -21,14 +21,15 @@ const store = (kv: object): Value => kvValue(kv as Sessions.KV)
 const applied = (a: Sessions.Applied): Value => ({ ...a, kv: kvValue(a.kv) })
 
 export const runStore = (caller: Caller, draw: Draw): void => {
-  const rules = rulesOf(caller, scope, { ...Sessions, ...Epochs, given }, {
+  const rules = rulesOf(caller, scope, { ...Sessions, ...Epochs, given, keysOf }, {
     apply: [[store, plain, plain], applied],
     Execute: [[store, plain], applied],
     Reading: [[store, plain], plain],
     BeginEpoch: [[store, plain, plain], store],
     epochAt: [[plain], plain],
     readValue: [[store, plain], plain],
-    given: [[dataValue, plain], setOf]
+    given: [[dataValue, plain], setOf],
+    keysOf: [[plain], setOf]
   })
   let kv = Sessions.InitKV
   for (let index = 1; index <= 60; index++) {
@@ -43,6 +44,7 @@ export const runStore = (caller: Caller, draw: Draw): void => {
       rules.Reading(kv, draw.below(1000))
       rules.readValue(kv, anyKey(draw))
       rules.given(kv.data, request.operation)
+      rules.keysOf(request.operation)
     }
     kv = rules.apply(kv, index, { time: timeFor(draw, kv), request }).kv
   }

@@ -1,6 +1,6 @@
 // Goal: the map does what it says. Method: by example.
 import { describe, expect, it } from "vitest"
-import { execute, executeAt, valueOf } from "../../../src/kv/Map.ts"
+import { execute, executeAt, keysOf, valueOf } from "../../../src/kv/Map.ts"
 import type { Data, Operation, Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 
@@ -93,10 +93,11 @@ describe("the sequential map", () => {
     expect(data).toEqual(run({ op: "put", key: "m", value: "1" }).data)
   })
 
-  it("KV.Clear: deletes all keys", () => {
+  it("KV.Clear: deletes all keys, and names none", () => {
     const { data, responses } = run({ op: "swap", from: [], to: [["k", "1"], ["l", "1"]] }, { op: "clear" })
     expect(responses).toEqual([true, null])
     expect(data).toEqual(run().data)
+    expect(keysOf({ op: "clear" })).toEqual([])
   })
 
   it("KV.Swap: all keys at one moment, and only if each has the value expected", () => {
