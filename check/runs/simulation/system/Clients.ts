@@ -1,4 +1,5 @@
 /** The clients of a run: processes that start, send requests, and crash in the middle of a request. */
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
@@ -152,7 +153,7 @@ export class Clients {
   workAlone(): Effect.Effect<void> {
     return Effect.forEach(
       [1, 2],
-      () => Effect.all([this.#interruptWrites(), this.#raceExpiry(), this.#raceWatches()]),
+      () => Effect.all([this.#interruptWrites(), this.#raceExpiry(), this.#raceWatches(), this.#overwriteWatched()]),
       { discard: true }
     )
   }
@@ -189,8 +190,8 @@ export class Clients {
   })
 
   /**
-   * Clients WATCH two keys while one write creates both. One key is then deleted, so that the store holds half of the
-   * write. Only a WATCH that has seen this half lets its EXEC commit.
+   * Clients WATCH two keys while one write creates both. One key is then deleted, so each EXEC must fail, in whichever
+   * order WATCH has reached the shards.
    */
   readonly #raceWatches = Effect.fnUntraced({ self: this }, function*() {
     const [chance, workload] = [this.#chance, this.#workload]
@@ -215,6 +216,30 @@ export class Clients {
         }
       }))
     }
+  })
+
+  /**
+   * A client overwrites a key that it watches, and another client's write reaches the leader just before that. Neither
+   * reads the key, so only its version can fail the EXEC.
+   */
+  readonly #overwriteWatched = Effect.fnUntraced({ self: this }, function*() {
+    const [chance, workload] = [this.#chance, this.#workload]
+    const [key, other] = workload.newFamily("mixed", 2).keys as [string, string]
+    const set = (): Words => ["SET", key, workload.value(key)]
+    yield* this.withRedis((writer) =>
+      this.withRedis(Effect.fnUntraced(function*(client) {
+        for (let n = 0; n < 6; n++) {
+          const write = Effect.delay(writer.perform({ commands: [set()] }), chance.between(0, 4))
+          const started = yield* Deferred.make<void>()
+          const writing = yield* Effect.forkChild(Effect.andThen(Deferred.await(started), write))
+          const commands = n % 2 === 0 ? [set(), set()] : [set(), ["SET", other, workload.value(other)]]
+          yield* client.perform({ commands, watched: [key] }, Effect.asVoid(Deferred.succeed(started, undefined)))
+          yield* Deferred.succeed(started, undefined)
+          yield* Fiber.join(writing)
+          yield* client.perform({ commands: [["GET", key]] })
+        }
+      }))
+    )
   })
 
   /** One client sends these commands, one after the other. */

@@ -93,7 +93,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   "unnoticed-commit": {
     title: "WATCH misses a write that a cross-shard transaction commits",
     profile: "contention",
-    properties: wrongReply,
+    properties: [...wrongReply, "NoEventIsMissed"],
     edits: [edit("src/shell/tracking/writtenKeys.ts", "Table.get(intents, request.id) ?? {}", "{}")]
   },
   "watched-neighbour": {
