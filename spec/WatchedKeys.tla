@@ -50,8 +50,8 @@ Conditional(swap, sightings) ==
 
 \* Watched.Ahead: the entries that precede the swap in the leader's log count, although they are not applied yet.
 \* Watched.Fail: the leader logs a swap that fails, and does not refuse: an earlier copy may have taken effect.
-Proposed(swap, versionOf(_), isWrittenAhead(_)) ==
-  LET holds(pair) == versionOf(pair[1]) = pair[2] /\ ~isWrittenAhead(pair[1])
+Proposed(swap, versionOf, isWrittenAhead) ==
+  LET holds(pair) == versionOf[pair[1]] = pair[2] /\ ~isWrittenAhead[pair[1]]
       key == swap.versions[1][1]
   IN IF \A n \in DOMAIN swap.versions : holds(swap.versions[n]) THEN swap
      ELSE [op |-> "swap", from |-> << <<key, Nil>>, <<key, "">> >>, to |-> <<>>]
@@ -173,8 +173,8 @@ CheckAction(s) ==
 SendAction(s) ==
   /\ s = leader /\ Spend("sends")
   /\ LET swap == Conditional([op |-> "swap", from |-> <<>>, to |-> << <<K, "0">> >>], <<client.seen>>)
-         versionOf(key) == VersionAt(s, applied)
-         isWrittenAhead(key) == \E n \in (applied + 1)..Len(log) : Writes(n)
+         versionOf == [key \in {K} |-> VersionAt(s, applied)]
+         isWrittenAhead == [key \in {K} |-> \E n \in (applied + 1)..Len(log) : Writes(n)]
      IN \E seq \in 1..client.seq : Log("exec", Command(1, seq, Proposed(swap, versionOf, isWrittenAhead)))
   /\ UNCHANGED <<applied, now, leader, tracked, fresh, client, faulty>>
 

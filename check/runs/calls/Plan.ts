@@ -9,6 +9,7 @@ import { inventing } from "./Rules.ts"
 import type { Caller } from "./Rules.ts"
 import { ShardsExecution } from "./ShardsExecution.ts"
 import { runClient, runLogTime, runStore, runWatch } from "./store.ts"
+import { runWatchedKeys } from "./watchedKeys.ts"
 
 export interface Plan {
   readonly servers: number
@@ -44,4 +45,5 @@ export const runPlan = (plan: Plan, caller: Caller): void => {
   for (const run of [runStore, runClient, runLogTime, runWatch, runLocks, runCoordinator]) run(invented, draw)
   runController(invented, draw, plan.shards)
   new ShardsExecution(invented, draw, plan.groups, plan.shards).run()
+  runWatchedKeys(invented, draw)
 }

@@ -17,7 +17,7 @@ export const watchedKeysMutants: ReadonlyArray<Mutant> = [
     "WK1",
     "the leader judges EXEC without the entries that it has not applied yet",
     [" && !isWrittenAhead(key)", ""],
-    [" /\\ ~isWrittenAhead(pair[1])", ""],
+    [" /\\ ~isWrittenAhead[pair[1]]", ""],
     "exec-writes",
     "ExecOnlyIfUnchanged"
   ),
@@ -25,7 +25,7 @@ export const watchedKeysMutants: ReadonlyArray<Mutant> = [
     "WK2",
     "a leader that does not track a key takes it for unchanged",
     ["versionOf(key) === version", "(versionOf(key) ?? version) === version"],
-    ["versionOf(pair[1]) = pair[2]", "versionOf(pair[1]) \\in {Nil, pair[2]}"],
+    ["versionOf[pair[1]] = pair[2]", "versionOf[pair[1]] \\in {Nil, pair[2]}"],
     "exec-failover",
     "ExecOnlyIfUnchanged"
   ),

@@ -3,10 +3,10 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import { expect, onTestFinished, test } from "vitest"
-import { layer, lock, makeClerk } from "../../../entries/clerk.ts"
-import { connect, Unavailable } from "../../../entries/client.ts"
-import { runningCluster } from "../shell/wholeServer/EditableCluster.ts"
-import { RespCluster } from "./RespCluster.ts"
+import { layer, lock, makeClerk } from "../../../../entries/clerk.ts"
+import { connect, Unavailable } from "../../../../entries/client.ts"
+import { runningCluster } from "./EditableCluster.ts"
+import { RespCluster } from "../../client/RespCluster.ts"
 
 const [high, low] = ["\ud83d", "\ude00"]
 const keys = ["a", "b", "c", "d", "e", "f"]
