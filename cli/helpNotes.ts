@@ -333,9 +333,16 @@ Exit codes:
 
   init: `
 The servers are on loopback, and the output has the command that starts each. An existing file stays
-unchanged, and the exit code is 2.`,
+unchanged, and the exit code is 2. The command also prepares each server's directory in lockstep-data.
+
+With --data, it only creates that directory, with the empty file "initialized" in it. Run it once for
+each new disk, as the server's user, and never at each start. A directory with data stays unchanged, and
+the exit code is 2.`,
 
   serve: `
+The server exits with 2, and writes nothing, unless its directory has data or \`lockstep init\` has
+prepared it. So a volume that is not mounted never becomes an empty store.
+
 If lockstep.json is missing, \`lockstep serve\` without flags creates it for one server on free loopback
 ports, and stores the data in lockstep-data/s1. For fixed ports, run \`lockstep init --servers 1\` first.
 

@@ -90,7 +90,7 @@ const subcommands = await Promise.all([
   ),
   group(
     "CLUSTER",
-    command("init", "Write a cluster file for servers on this machine", async () => (await import("./commands/init.ts")).init),
+    command("init", "Create a cluster on this machine, or prepare a data directory", async () => (await import("./commands/init.ts")).init),
     command("serve", "Run one server of a cluster", async () => (await import("./commands/serve.ts")).serve),
     command("get", "Read a key; exit code 1 if it is absent", async () => (await import("./commands/get.ts")).get),
     command("put", "Set a key to a value", async () => (await import("./commands/put.ts")).put),

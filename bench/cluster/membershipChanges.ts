@@ -23,6 +23,7 @@ import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 import { growth } from "../../check/runs/simulation/replicas/MembershipCost.ts"
 import { until } from "../../check/tools/support/until.ts"
+import { initialize } from "../../src/shell/initializedMark.ts"
 import { progress, thisMachine } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
@@ -76,6 +77,7 @@ const clusterAt = Effect.fnUntraced(function*(ports: ReadonlyArray<number>) {
   /** Where a server is that isn't in the file. */
   const flagsOf = (id: string) => Object.entries(places.get(id)!).flatMap(([port, at]) => [`--${port}`, at])
   const processOf = (id: string, ...joins: ReadonlyArray<string>) => {
+    initialize(join(folder, id))
     const command = [
       process.execPath,
       lockstepProgram,

@@ -24,6 +24,7 @@ import { table } from "../../check/tools/pages/text.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
+import { initialize } from "../../src/shell/initializedMark.ts"
 import { positive, program, progress, thisMachine } from "./commandLine.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { fill, SteadyWriters } from "./SteadyWriters.ts"
@@ -96,6 +97,7 @@ const startCluster = Effect.fnUntraced(function*(lockstep: string) {
   const file = join(folder, "cluster.json")
   const servers = ["s1", "s2", "s3"].map((id, n) => {
     const [peers, clients, http] = ports.slice(3 * n) as [number, number, number]
+    initialize(join(folder, id))
     const command = [lockstep, "serve", "--cluster", file, "--id", id, "--data", join(folder, id)]
     return { process: new ServerProcess(id, command, join(folder, `${id}.log`)), peers, clients, http }
   })

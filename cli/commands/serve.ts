@@ -7,15 +7,9 @@ import * as Flag from "effect/cli/Flag"
 import { existsSync } from "node:fs"
 import * as path from "node:path"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { createLocalCluster } from "../common/dataDirectories.ts"
 import { badInput } from "../common/Ending.ts"
-import {
-  defaultClusterFile,
-  defaultClusterName,
-  defaultDataDirectory,
-  noCluster,
-  unusedPorts,
-  writeClusterFile
-} from "../common/localCluster.ts"
+import { defaultClusterFile, defaultDataDirectory, noCluster, unusedPorts } from "../common/localCluster.ts"
 import { ports } from "../common/portFlags.ts"
 import { serving } from "../common/runServer.ts"
 
@@ -30,7 +24,7 @@ const id = Flag.String("id").pipe(
   Flag.optional
 )
 const data = Flag.String("data").pipe(
-  Flag.withDescription(`data directory, used by this server process only (default: ${defaultDataDirectory}/ID)`),
+  Flag.withDescription(`data directory, which has data or was prepared by lockstep init (default: ${defaultDataDirectory}/ID)`),
   Flag.optional
 )
 const trace = Flag.String("trace").pipe(
@@ -56,7 +50,7 @@ const withDefaults = Effect.fnUntraced(function*(given: Names & { readonly join:
   }
   if (!existsSync(defaultClusterFile)) {
     if (given.join || Option.isSome(given.id) || Option.isSome(given.data)) return yield* badInput(noCluster)
-    yield* writeClusterFile(defaultClusterFile, defaultClusterName, [yield* unusedPorts])
+    yield* createLocalCluster(defaultClusterFile, [yield* unusedPorts])
     yield* Console.error(`Wrote ${defaultClusterFile} for one server. Commands run in this directory use that file.`)
   }
   const ids = [...(yield* readClusterFile(defaultClusterFile)).addresses.keys()]

@@ -10,7 +10,6 @@ import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
 
 export const defaultClusterFile = "lockstep.json"
-export const defaultClusterName = "local"
 /** Holds one data directory for each server. */
 export const defaultDataDirectory = "lockstep-data"
 

@@ -12,6 +12,7 @@ import type { Status } from "../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"
 import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
+import { initialize } from "../../src/shell/initializedMark.ts"
 
 const ids = ["s1", "s2", "s3"]
 const start = performance.now()
@@ -115,6 +116,7 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-demo-"))
 try {
   const prepared = await prepare(folder)
   const all = new Map(ids.map((id) => {
+    initialize(join(folder, id))
     const command = lockstep("serve", "--cluster", prepared.file, "--id", id, "--data", join(folder, id))
     return [id, new ServerProcess(id, command, join(folder, `${id}.log`))]
   }))

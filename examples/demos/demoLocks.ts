@@ -10,6 +10,7 @@ import { join } from "node:path"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { pausedHolder } from "./PausedHolder.ts"
 import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
+import { initialize } from "../../src/shell/initializedMark.ts"
 
 const start = performance.now()
 const tell = (who: string, what: string) =>
@@ -49,6 +50,7 @@ try {
       servers: { s1: { peers: `127.0.0.1:${peers}`, clients: `127.0.0.1:${clients}` } }
     })
   )
+  initialize(join(folder, "s1"))
   const server = new ServerProcess(
     "s1",
     lockstep("serve", "--cluster", file, "--id", "s1", "--data", join(folder, "s1")),

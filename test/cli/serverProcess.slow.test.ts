@@ -16,6 +16,7 @@ import { Authority, install } from "../src/shell/transport/Authority.ts"
 import { hasOpenssl } from "../src/shell/transport/certificates.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { prepared } from "../support/prepared.ts"
 
 const host = "127.0.0.1"
 let directory: string
@@ -61,7 +62,7 @@ const start = async (id: string, all: ReadonlyArray<Ports>, fields: object = {},
     "--id",
     id,
     "--data",
-    join(directory, id)
+    prepared(join(directory, id))
   ]
   const child = spawn("sh", [
     "-c",

@@ -8,12 +8,14 @@ import { expect, test } from "vitest"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
+import { prepared } from "../support/prepared.ts"
 
 const threadsWith = async (size) => {
   const cwd = temporaryDirectory()
   const [peers, clients] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`)
   const file = { cluster: "c", servers: { s1: { peers, clients } }, controller: ["s1"], groups: { 1: ["s1"] } }
   writeFileSync(join(cwd, "lockstep.json"), JSON.stringify(file))
+  prepared(join(cwd, "lockstep-data/s1"))
   const server = spawn(process.execPath, [main(), "serve"], { cwd, env: { ...process.env, UV_THREADPOOL_SIZE: size } })
   const closed = once(server, "close")
   try {

@@ -12,13 +12,14 @@ import { connect, Unavailable } from "../../entries/client.ts"
 import type { Client } from "../../entries/client.ts"
 import { blocksOf, folder, root, runModule } from "../docs/Page.ts"
 import { lockstep, main } from "../support/Program.ts"
+import { prepared } from "../support/prepared.ts"
 
 const [peers, clients, nobody] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, string, string]
 const directory = folder()
 const file = join(directory.path, "cluster.json")
 const server = new ServerProcess(
   "s1",
-  lockstep("serve", "--cluster", file, "--id", "s1", "--data", join(directory.path, "s1")),
+  lockstep("serve", "--cluster", file, "--id", "s1", "--data", prepared(join(directory.path, "s1"))),
   join(directory.path, "s1.log")
 )
 const newClient = (): Client => connect({ servers: [clients], patience: 900_000 })

@@ -10,6 +10,7 @@ import type { Status } from "../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 import { lockstep } from "./Program.ts"
+import { prepared } from "./prepared.ts"
 
 /** Other programs may keep a server from running for a while. */
 const patient = { electionTimeout: { min: 1000, max: 2000 }, heartbeatInterval: 100 }
@@ -24,6 +25,21 @@ export interface Ended {
   readonly code: number
   readonly stdout: string
   readonly stderr: string
+}
+
+/** Each start prepares a directory without data, as an operator does with a new disk. */
+class ServedProcess extends ServerProcess {
+  readonly #data: string
+
+  constructor(id: string, file: string, data: string, flags: ReadonlyArray<string> = []) {
+    super(id, lockstep("serve", "--cluster", file, "--id", id, "--data", data, ...flags), `${data}.log`)
+    this.#data = data
+  }
+
+  override start(): void {
+    prepared(this.#data)
+    super.start()
+  }
 }
 
 export class ServedCluster {
@@ -45,11 +61,7 @@ export class ServedCluster {
       this.ids.map((id, n) => [id, { peers: at(3 * n), clients: at(3 * n + 1), http: at(3 * n + 2) }])
     )
     this.processes = this.ids.map((id) =>
-      new ServerProcess(
-        id,
-        lockstep("serve", "--cluster", `${this.folderOf(id)}.json`, "--id", id, "--data", this.folderOf(id)),
-        `${this.folderOf(id)}.log`
-      )
+      new ServedProcess(id, `${this.folderOf(id)}.json`, this.folderOf(id))
     )
   }
 
@@ -73,18 +85,7 @@ export class ServedCluster {
   async join(id: string): Promise<ServerProcess> {
     const [peers, clients, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, string, string]
     this.ports[id] = { peers, clients, http }
-    const command = lockstep(
-      "serve",
-      "--cluster",
-      `${this.folderOf("s1")}.json`,
-      "--id",
-      id,
-      "--data",
-      this.folderOf(id),
-      "--join",
-      ...this.placeOf(id)
-    )
-    const joining = new ServerProcess(id, command, `${this.folderOf(id)}.log`)
+    const joining = new ServedProcess(id, `${this.folderOf("s1")}.json`, this.folderOf(id), ["--join", ...this.placeOf(id)])
     this.processes.push(joining)
     joining.start()
     return joining

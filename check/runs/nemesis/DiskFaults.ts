@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import * as fs from "node:fs"
 import { join } from "node:path"
 import type { ServerId } from "../../../src/raft/Server.ts"
+import { initialize } from "../../../src/shell/initializedMark.ts"
 import { all } from "./Faults.ts"
 import type { Bite, Fault, Scene } from "./Faults.ts"
 import type { ServerProcess } from "./Processes.ts"
@@ -65,6 +66,7 @@ export class Disks {
   /** Only while it is down: another disk, with nothing on it. What the rules know of the old one is complete. */
   empty({ id, lives }: ServerProcess): void {
     fs.rmSync(this.dataOf(id), { recursive: true })
+    initialize(this.dataOf(id))
     for (const log of this.#logs) {
       const trace = this.traceOf(id, log)
       // It isn't in every group.

@@ -18,6 +18,7 @@ import type { ShardedStatus } from "../../../src/shell/admin/ShardedHttp.ts"
 import { readModes } from "../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../src/client/ReadMode.ts"
 import { safeLease } from "../../../src/shell/Configuration.ts"
+import { initialize } from "../../../src/shell/initializedMark.ts"
 import { Clients } from "./Clients.ts"
 import { Clocks, findFaketime, sweep } from "./FaultyClocks.ts"
 import { LockHolders } from "./LockHolders.ts"
@@ -118,6 +119,7 @@ const tormentIn = Effect.fnUntraced(function*({ clerks, plain, sharded = false, 
   const clusterFile = join(folder, "cluster.json")
   fs.writeFileSync(clusterFile, JSON.stringify(file, null, 2))
   const servers = new Map(ids.map((id) => {
+    initialize(join(folder, id))
     const command = [...program, "serve", "--cluster", clusterFile, "--id", id, "--data", join(folder, id), "--trace", disks.traceOf(id)]
     return [id, new ServerProcess(id, clocks?.command(id, command) ?? command, join(folder, `${id}.log`))]
   }))

@@ -5,6 +5,7 @@ import { join } from "node:path"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { freePorts } from "../../tools/support/freePorts.ts"
+import { initialize } from "../../../src/shell/initializedMark.ts"
 import { ShardAdmin } from "./ShardAdmin.ts"
 import { lockstep, processes, ServerProcess } from "./Processes.ts"
 
@@ -44,6 +45,7 @@ export const startShardedProcesses = Effect.fnUntraced(
       JSON.stringify({ cluster: "shared", servers: Object.fromEntries(places), shards, groups, ...more }, null, 2)
     )
     const servers = new Map(ids.map((id) => {
+      initialize(join(folder, id))
       const command = [...program, "serve", "--cluster", file, "--id", id, "--data", join(folder, id)]
       return [id, new ServerProcess(id, command, join(folder, `${id}.log`))]
     }))

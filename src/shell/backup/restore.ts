@@ -11,6 +11,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { writeIdentity } from "../identity/IdentityFile.ts"
 import { Blank, KnownOf, markLength } from "../identity/DiskIdentity.ts"
 import type { Folder } from "../identity/DiskIdentity.ts"
+import { initializedMark } from "../initializedMark.ts"
 import { qualifiedName } from "../machineName.ts"
 import { StorageError } from "../Storage.ts"
 import { begin, finish } from "../storage/Checkpoint.ts"
@@ -114,7 +115,7 @@ export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
   new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
 
 /** The root of a new ext4 volume has `lost+found`, and a restore that ended before its mark has left the lock. */
-const namesWithoutData = ["lost+found", "lock", "lock-journal"]
+const namesWithoutData = ["lost+found", "lock", "lock-journal", initializedMark]
 
 const refuseUsed = Effect.fnUntraced(function*(folder: string): Effect.fn.Return<void, StorageError> {
   const files = yield* Files

@@ -70,7 +70,7 @@ const failureIn = (folder: string, cause: unknown): StorageError => {
 }
 
 /** A new folder is durable only when the folder that it is in has been synced. */
-const makeFolder = (folder: string): void => {
+export const makeFolder = (folder: string): void => {
   const first = fs.mkdirSync(folder, { recursive: true, mode: directoryMode })
   if (first === undefined || !syncsDirectories()) return
   for (let made = path.resolve(folder); made.length >= path.resolve(first).length; made = path.dirname(made)) {

@@ -14,7 +14,7 @@ import { layerFile } from "./FileLog.ts"
 import { fileMode } from "./filePermissions.ts"
 import { layerSqlite } from "./Sqlite.ts"
 
-const isStorageFile = (name: string): boolean => /^(checkpoint|log-\d+|raft\.sqlite(-wal)?)$/.test(name)
+export const isStorageFile = (name: string): boolean => /^(checkpoint|log-\d+|raft\.sqlite(-wal)?)$/.test(name)
 
 /** `scratch`: the directory in which the copy is made. The result is `undefined` if nothing was ever saved. */
 export const readStopped = Effect.fnUntraced(function*(directory: string, scratch: string) {

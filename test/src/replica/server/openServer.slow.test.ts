@@ -9,6 +9,7 @@ import type { StartOptions } from "../../../../src/replica/server/options.ts"
 import { readClusterFile, readStoreFile } from "../../../../src/shell/ClusterFile.ts"
 import { layerServer } from "../../../../src/shell/startup/Server.ts"
 import { main } from "../../../support/Program.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { counter, counterNamed, Site } from "./Site.ts"
 
 const patient = { timeout: 300_000 }
@@ -63,7 +64,7 @@ test("a peer with another machine is refused, and refuses", patient, async () =>
   const site = await Site.make()
   const cluster = site.file("all.json", ["s1", "s2", "s3"], { forStore: true })
   await site.start({ cluster, id: "s2", data: "s2" }, counterNamed("other"))
-  void site.run(main(), "serve", "--cluster", cluster, "--id", "s3", "--data", "s3")
+  void site.run(main(), "serve", "--cluster", cluster, "--id", "s3", "--data", prepared(site.path("s3")))
   const lines: Array<string> = []
   const [own, other] = ['"c (machine counter)"', '"c (machine other)"']
   const refusals = [

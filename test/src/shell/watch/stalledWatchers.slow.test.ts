@@ -10,6 +10,7 @@ import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { connect } from "../../../../entries/client.ts"
 import { folder } from "../../../docs/Page.ts"
 import { main } from "../../../support/Program.ts"
+import { prepared } from "../../../support/prepared.ts"
 
 const mebibyte = 2 ** 20
 const ports = await freePorts(2)
@@ -17,7 +18,7 @@ const [peers, clients] = ports.map((port) => `127.0.0.1:${port}`) as [string, st
 const directory = folder()
 const file = join(directory.path, "cluster.json")
 writeFileSync(file, JSON.stringify({ cluster: "stalled", servers: { s1: { peers, clients } } }))
-const serve = ["serve", "--cluster", file, "--id", "s1", "--data", join(directory.path, "s1")]
+const serve = ["serve", "--cluster", file, "--id", "s1", "--data", prepared(join(directory.path, "s1"))]
 const server = spawn(process.execPath, ["--max-old-space-size=256", main(), ...serve])
 const exited = once(server, "close")
 let log = ""

@@ -18,6 +18,7 @@ import { main } from "../../../support/Program.ts"
 import type { Ended, Ports } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { askBy } from "../resp/redis/Redis.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { lastReleaseFile } from "./OlderRelease.ts"
 
 type Ids = ReadonlyArray<string>
@@ -137,6 +138,8 @@ export class EditableCluster {
   ): ServerProcess {
     const name = this.pathOf(`${id}-${this.#starts.length}`)
     writeFileSync(`${name}.json`, JSON.stringify({ ...this.#file, ...fields }))
+    // Older releases and the library need no prepared directory.
+    if (program === main()) prepared(data)
     const args = ["serve", "--cluster", `${name}.json`, "--id", id, "--data", data, ...flags]
     const server = new ServerProcess(id, [process.execPath, program, ...args], `${name}.log`)
     this.#starts.push({ server, log: `${name}.log` })

@@ -7,6 +7,7 @@ import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Client, connect } from "../../../../entries/client.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { integerReply } from "./restoreSteps.ts"
 import { dial } from "./sharded.ts"
 
@@ -86,6 +87,7 @@ export class SampleCluster {
 
   /** Starts the servers, and waits until each of them is healthy and accepts clients. */
   async start(): Promise<void> {
+    for (const id of this.#ids) prepared(this.served.folderOf(id))
     for (const server of this.processes) server.start()
     for (const id of this.#ids) {
       await until(`${id} to be healthy`, () => {

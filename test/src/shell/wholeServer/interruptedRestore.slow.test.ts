@@ -7,6 +7,7 @@ import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { administer } from "./restoreSteps.ts"
 
 const keys = Array.from({ length: 40 }, (_, n) => `key-${n}`)
@@ -104,6 +105,7 @@ test.for([["file", "rename .*log-1"], ["sqlite", "rename .*identity"]])(
   "a server whose first start was killed starts again: %s",
   async ([storage, at]) => {
     const { cluster, serve } = await clusterWith({ storage })
+    prepared(cluster.folderOf("s1"))
     expect(serve("s1", ["SIGKILL", at]).signal).toBe("SIGKILL")
     cluster.start()
     await writeKeys(cluster)

@@ -12,6 +12,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { encodeCommand, ProtocolError, ReplyParser } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { dial } from "./sharded.ts"
 
 const mebibyte = 2 ** 20
@@ -29,7 +30,7 @@ const start = async (heaps: ReadonlyArray<number>, fields: object = {}) => {
   const { ids, ports, processes } = cluster
   for (const [n, id] of ids.entries()) {
     const data = cluster.folderOf(id)
-    const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", data)
+    const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", prepared(data))
     const flags = [`--max-old-space-size=${heaps[n]}`, "--import", join(import.meta.dirname, "hangingFsync.mjs")]
     processes[n] = new ServerProcess(
       id,

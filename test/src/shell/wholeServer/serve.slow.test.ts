@@ -13,6 +13,7 @@ import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { main } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
+import { prepared } from "../../../support/prepared.ts"
 
 let folder = ""
 let ports: ReadonlyArray<number> = []
@@ -20,6 +21,7 @@ const children = new Set<ChildProcess>()
 
 beforeEach(async () => {
   folder = temporaryDirectory()
+  prepared(join(folder, "data"))
   ports = await freePorts(3)
 })
 afterEach(async () => {

@@ -6,6 +6,7 @@ import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { connect } from "../../../../entries/client.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
+import { prepared } from "../../../support/prepared.ts"
 
 test("a leader whose fsync hangs is replaced, redirects its clients, reports the stall, and exits on SIGTERM", async () => {
   const cluster = await ServedCluster.make()
@@ -13,7 +14,7 @@ test("a leader whose fsync hangs is replaced, redirects its clients, reports the
   const pipeOf = (id: string) => `${cluster.folderOf(id)}.pipe`
   for (const [n, id] of cluster.ids.entries()) {
     const data = cluster.folderOf(id)
-    const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", data)
+    const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", prepared(data))
     const command = [
       "env",
       `HANGING_FSYNC=${pipeOf(id)}`,

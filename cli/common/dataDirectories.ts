@@ -1,0 +1,59 @@
+/** The data directories that `init` prepares and `serve` demands. */
+import * as Effect from "effect/Effect"
+import { randomBytes } from "node:crypto"
+import { globSync } from "node:fs"
+import * as path from "node:path"
+import { identityFile } from "../../src/shell/identity/IdentityFile.ts"
+import type { Owner } from "../../src/shell/identity/Owner.ts"
+import { initialize, isInitialized } from "../../src/shell/initializedMark.ts"
+import { namesIn, noCluster } from "../../src/shell/machineName.ts"
+import { ownerOf } from "../../src/shell/startup/Identity.ts"
+import { refuseMisplaced } from "../../src/shell/startup/misplacedData.ts"
+import type { StorageError } from "../../src/shell/Storage.ts"
+import { diskFailure } from "../../src/shell/storage/Disk.ts"
+import { badInput } from "./Ending.ts"
+import type { Ending } from "./Ending.ts"
+import { defaultDataDirectory, writeClusterFile } from "./localCluster.ts"
+import type { PortNumbers } from "./localCluster.ts"
+
+/** Prepares a directory for a first start. Returns false, and changes nothing, if it has data. */
+export const prepareDirectory = (directory: string): Effect.Effect<boolean, StorageError> =>
+  Effect.try({ try: () => initialize(directory), catch: (cause) => diskFailure(directory, "write", cause) })
+
+/** Fails, and writes nothing, unless the directory has data or was prepared. */
+export const refuseUnprepared = Effect.fnUntraced(function*(
+  directory: string,
+  owner: Owner
+): Effect.fn.Return<void, Ending | StorageError> {
+  const isPrepared = yield* Effect.try({
+    try: () => isInitialized(directory),
+    catch: (cause) => diskFailure(directory, "open", cause)
+  })
+  if (isPrepared) return
+  yield* refuseMisplaced(directory, owner)
+  const absolute = path.resolve(directory)
+  return yield* badInput(
+    `${absolute} has no data, and is not initialized. If ${owner.id} has data, mount its volume or correct --data. `
+      + `To start ${owner.id} empty, first run: lockstep init --data ${absolute}`
+  )
+})
+
+/** The cluster that the default directories belong to, or else a name that no other project's cluster has. */
+const defaultClusterName: Effect.Effect<string, StorageError> = Effect.gen(function*() {
+  for (const file of globSync(`${defaultDataDirectory}/*/{,groups/*/}${identityFile}`).sort()) {
+    const { cluster } = namesIn((yield* ownerOf(path.dirname(file)))?.cluster ?? noCluster)
+    if (cluster !== noCluster) return cluster
+  }
+  return `local-${randomBytes(4).toString("hex")}`
+})
+
+/** Writes a new cluster file for servers s1, s2, …, and prepares their default directories. */
+export const createLocalCluster = Effect.fnUntraced(function*(
+  file: string,
+  servers: ReadonlyArray<PortNumbers>,
+  name?: string
+): Effect.fn.Return<void, Ending | StorageError> {
+  // An existing file ends the command here, so a repeated `init` does not prepare a directory that has vanished.
+  yield* writeClusterFile(file, name ?? (yield* defaultClusterName), servers)
+  for (const n of servers.keys()) yield* prepareDirectory(path.join(defaultDataDirectory, `s${n + 1}`))
+})
