@@ -430,8 +430,8 @@ Exit codes:
 A truncated or corrupt file creates nothing. --check needs neither --cluster nor --data, and
 docs/run/backup.md has its exit codes.
 
-Start no server before the command has exited with 0. After an interruption, empty each directory
-that has the file unfinished-restore, and repeat the command.`,
+The directories must be absent, empty, or prepared by lockstep init. After an interruption, empty each
+directory that has the file unfinished-restore, and repeat the command.`,
 
   nemesis: `
 The clients' history must be linearizable, TLC must accept the servers' traces, and no acknowledged

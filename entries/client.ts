@@ -5,7 +5,7 @@
  * ```ts
  * import { connect, OutcomeUnknown } from "lockstep/client"
  *
- * const client = connect({ servers: ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"], cluster: "local" })
+ * const client = connect({ servers: ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"] })
  * try {
  *   await client.put("greeting", "hello")
  *   await client.append("greeting", ", world")

@@ -44,7 +44,8 @@ export const otherLogOf = (member: ReplicaStatus, leader: ReplicaStatus, group?:
   if (haveOneOrigin(member, leader)) return undefined
   const name = serverNameOf(member.id)
   const wayOut = group === undefined
-    ? `Stop ${name}, move its data directory away, start it with --join, and run lockstep admin replace ${name}`
+    ? `Stop ${name}, move its data directory away, prepare a new one with lockstep init --data, start it with --join, `
+      + `and run lockstep admin replace ${name}`
     : `Run lockstep admin remove ${name} --group ${group}, and add a server with a new name`
   return `${member.id} has another log: it began with ${member.origin!.join(", ")}, and that of ${leader.id} with `
     + `${leader.origin!.join(", ")}. ${wayOut}. ${manual}`

@@ -41,7 +41,7 @@ export interface RestoreOptions {
     /** The groups of a sharded cluster, with their servers. The backup's groups must form a complete cut. */
     readonly groups?: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   }
-  /** The data directory of each server to restore, which must be empty or absent. */
+  /** The data directory of each server to restore, which must be absent, empty or only initialized. */
   readonly folders: ReadonlyMap<ServerId, string>
   /** Called before a directory gets its data. */
   readonly onWrite?: (folder: string) => void
