@@ -14,6 +14,8 @@ export interface Sharding {
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** The servers that replicate the configurations. */
   readonly controller: ReadonlyArray<ServerId>
+  /** The group whose list the controller has, if the file has no field `controller`. */
+  readonly controllerDefaultsTo?: GroupId
 }
 
 /** The sharding fields as they appear in the cluster file. */
@@ -76,7 +78,9 @@ export const shardingOf = (
     shards,
     ...hashTags ? { hashTags } : {},
     groups: new Map(sorted),
-    controller: controller === undefined ? sorted[0]![1] : [...controller].sort()
+    ...controller === undefined
+      ? { controller: sorted[0]![1], controllerDefaultsTo: sorted[0]![0] }
+      : { controller: [...controller].sort() }
   }
 }
 

@@ -10,9 +10,9 @@ import type { Configuration, Server, ServerId, Settings } from "../../raft/Serve
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 
-/** The initial members and the settings of a group, which its log does not record. */
+/** The founders and the settings of a group, which its log does not record. */
 export interface Beginning {
-  readonly first: ReadonlyArray<ServerId>
+  readonly founders: ReadonlyArray<ServerId>
   readonly settings: Settings
 }
 
@@ -28,12 +28,12 @@ export interface SingleVoter {
  */
 export const forceSingleVoter = Effect.fnUntraced(function*(
   id: ServerId,
-  { first, settings }: Beginning
+  { founders, settings }: Beginning
 ): Effect.fn.Return<SingleVoter | string, StorageError, Storage> {
   const storage = yield* Storage
   const found = yield* storage.load
   if (found === undefined) return `${id} has no data`
-  const blank = InitServer(id, first, settings)
+  const blank = InitServer(id, founders, settings)
   const before: Server = { ...blank, ...found, snapshot: found.snapshot ?? blank.snapshot }
   const step = GoOnAlone(before)
   if (step === undefined) {

@@ -95,7 +95,7 @@ export const latestDisks = (
 
 export class Peers implements PeerDirectory {
   readonly #id: ServerId
-  readonly #initialMembers: ReadonlyArray<ServerId>
+  readonly #founders: ReadonlyArray<ServerId>
   readonly #addresses: ReadonlyMap<ServerId, Address>
   readonly #overrideAddresses: boolean
   #inForce: ConfigurationAt
@@ -111,19 +111,19 @@ export class Peers implements PeerDirectory {
   #removedAt: Point | undefined
   readonly #removed = Latch.makeUnsafe(false)
 
-  /** `first`: the initial members, or none for a server that waits to be added. `addresses`: their addresses. */
+  /** `founders`: none for a server that waits to be added. `addresses`: their addresses. */
   constructor(
     id: ServerId,
-    first: ReadonlyArray<ServerId>,
+    founders: ReadonlyArray<ServerId>,
     addresses: ReadonlyMap<ServerId, Address>,
     overrideAddresses: boolean = false
   ) {
     this.#id = id
-    this.#initialMembers = first
-    this.#isAdmitted = first.length > 0
+    this.#founders = founders
+    this.#isAdmitted = founders.length > 0
     this.#addresses = addresses
     this.#overrideAddresses = overrideAddresses
-    this.#inForce = this.#committed = { configuration: Configuration([first], []), point: Beginning }
+    this.#inForce = this.#committed = { configuration: Configuration([founders], []), point: Beginning }
     this.#members = this.#others()
   }
 
@@ -152,7 +152,7 @@ export class Peers implements PeerDirectory {
   #isInitial({ configuration: { learners, places, voters }, point }: ConfigurationAt): boolean {
     return point.index === 0
       || (places === undefined && learners.length === 0 && voters.length === 1
-        && voters[0]!.join() === this.#initialMembers.join())
+        && voters[0]!.join() === this.#founders.join())
   }
 
   goBy(configuration: Configuration, point: Point, committed: boolean): void {

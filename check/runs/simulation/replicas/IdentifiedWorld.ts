@@ -63,10 +63,10 @@ export class IdentifiedWorld extends World implements Identified {
         Effect.provideService(Storage, storage),
         Effect.tapError((error) => this.introductions.judge(life, error))
       )
-      const first = id === machine ? this.configuration.servers : []
+      const founders = id === machine ? [this.configuration.servers] : []
       const hasData = (yield* storage.load) !== undefined
-      const standing = yield* Scope.provide(keep(disk, fileName, { id, first, hasData, log: storage }), life.scope)
-      const peers = new Peers(id, first, new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])))
+      const standing = yield* Scope.provide(keep(disk, fileName, { id, founders, hasData, log: storage }), life.scope)
+      const peers = new Peers(id, founders.flat(), new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])))
       yield* Effect.forkIn(this.introductions.begin({ id, machine, life, standing, peers }), life.scope)
       const adopted = yield* Effect.raceFirst(Effect.as(standing.counts, undefined), standing.adopted)
       if (adopted !== undefined) return yield* this.introductions.startsAnew(machine, adopted)

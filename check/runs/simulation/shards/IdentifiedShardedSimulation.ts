@@ -104,13 +104,14 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
       const id = yield* presentIdOn(disk, fileName, machine)
       introductions.names(machine, id)
       const roster = new GroupMembership(sharing)
-      const data = yield* openData({ id, joins: false, sharing }, roster, this.#folder(machine, life, disk))
-      const { first, standing } = data
+      const file = { configuration: this.configuration, sharing }
+      const data = yield* openData({ file, id }, roster, this.#folder(machine, life, disk))
+      const { plan, standing } = data
       const peers = new ShardedPeers(
         id,
         roster,
         new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])),
-        first.length === 0
+        plan.founders.size === 0
       )
       yield* Effect.forkIn(introductions.begin({ id, machine, life, standing, peers }), life.scope)
 

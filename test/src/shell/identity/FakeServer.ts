@@ -32,7 +32,7 @@ export class FakeServer {
     options: Partial<IdentityStoreOptions> = {}
   ): Promise<FakeServer> {
     const scope = Scope.makeUnsafe()
-    const keeper = keep(disk, () => Effect.succeed(file), { id, first: three, hasData: false, ...options })
+    const keeper = keep(disk, () => Effect.succeed(file), { id, founders: [three], hasData: false, ...options })
     return new FakeServer(id, disk, await silently(Scope.provide(keeper, scope)), scope)
   }
 

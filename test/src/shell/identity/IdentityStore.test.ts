@@ -35,7 +35,7 @@ describe("disk admission", () => {
   })
 
   test("the disk of a sole server is admitted at once", async () => {
-    expect((await FakeServer.begin("s1", undefined, undefined, { first: ["s1"] })).counts).toBe(true)
+    expect((await FakeServer.begin("s1", undefined, undefined, { founders: [["s1"]] })).counts).toBe(true)
   })
 
   test("a wiped directory is refused by name, until it replaces the old disk under a new id", async () => {
@@ -54,7 +54,7 @@ describe("disk admission", () => {
     expect(await Effect.runPromise(wiped.standing.adopted)).toBe("s2.2")
     // It has yet to start anew.
     expect(await Effect.runPromise(wiped.standing.adopt("s2.3"))).toBe(false)
-    const later = await FakeServer.begin("s2.2", wiped.disk, undefined, { first: [] })
+    const later = await FakeServer.begin("s2.2", wiped.disk, undefined, { founders: [] })
     expect(later.counts).toBe(false)
     await Effect.runPromise(later.standing.goBy({ voters: [three], places: {} }))
     expect(await later.dial(s1)).toBeUndefined()
@@ -64,7 +64,7 @@ describe("disk admission", () => {
 
   test("a replacement disk in a group of five is admitted once three peers have recorded it", async () => {
     const five = ["s1", "s2", "s3", "s4", "s5"]
-    const begin = (id: string, first = five) => FakeServer.begin(id, undefined, undefined, { first })
+    const begin = (id: string, founders = [five]) => FakeServer.begin(id, undefined, undefined, { founders })
     const all = await Promise.all(five.map((id) => begin(id)))
     await allMeet(all)
     const later = await begin("s5.2", [])
@@ -120,7 +120,7 @@ describe("disk admission", () => {
 })
 
 describe("the directory of a group", () => {
-  const alone = { first: ["s1"] }
+  const alone = { founders: [["s1"]] }
   /** A server that has started twice with this folder, and stopped in order. */
   const served = async () => {
     const part = new ForgetfulDisk()
@@ -163,7 +163,7 @@ describe("the directory of a group", () => {
       expect(await (await FakeServer.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
       expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
       await s1.stop()
-      expect(await (await FakeServer.begin("s1.2", disk, undefined, { first: [] })).holds("1", other, "a copy")).toBe(
+      expect(await (await FakeServer.begin("s1.2", disk, undefined, { founders: [] })).holds("1", other, "a copy")).toBe(
         true
       )
     }

@@ -28,10 +28,10 @@ interface Life {
 const settle = (): Promise<void> => silently(Effect.forEach([1, 2, 3], () => Effect.yieldNow, { discard: true }))
 
 /** The directory is admitted at its first start, as one that an older version has left. */
-const start = async (disk: ForgetfulDisk, { file = "its own", first = three, id = "s2" } = {}): Promise<Life> => {
+const start = async (disk: ForgetfulDisk, { file = "its own", founders = [three], id = "s2" } = {}): Promise<Life> => {
   const scope = Scope.makeUnsafe()
   const log = await silently(Scope.provide(fileLog(disk, segmentBytes), scope))
-  const kept = keep(disk, () => Effect.succeed(file), { id, first, hasData: true, log })
+  const kept = keep(disk, () => Effect.succeed(file), { id, founders, hasData: true, log })
   const standing = await silently(Scope.provide(kept, scope))
   const save: Life["save"] = async (records) => {
     for (const record of records) await silently(log.save(record)).then(settle)
@@ -168,7 +168,7 @@ describe("a log that has lost its end", () => {
     const life = await start(disk)
     expect(await silently(life.standing.adopt("s2.2"))).toBe(true)
     await life.stop()
-    const { standing } = await start(disk, { id: "s2.2", first: [] })
+    const { standing } = await start(disk, { id: "s2.2", founders: [] })
     await silently(standing.goBy({ voters: [three], places: {} }))
     expect(standing.own.blank).toBe(true)
     for (const peer of [s1, s3]) expect(await silently(standing.welcomed(peer))).toBeUndefined()
@@ -202,14 +202,14 @@ describe("a log that has lost its end", () => {
 
   test("keeps a server without peers from starting, and one with recorded peers waiting", async () => {
     const disk = new ForgetfulDisk()
-    const life = await start(disk, { first: ["s2"] })
+    const life = await start(disk, { founders: [["s2"]] })
     await life.save(commands(2))
     const alone = disk.copy()
     await silently(life.standing.meet(s1))
     await life.stop()
     alone.lose("log-1")
-    await expect(start(alone, { first: ["s2"] })).rejects.toMatchObject({ kind: "corrupt" })
-    const { standing } = await start(cutAt(disk, 2), { first: ["s2"] })
+    await expect(start(alone, { founders: [["s2"]] })).rejects.toMatchObject({ kind: "corrupt" })
+    const { standing } = await start(cutAt(disk, 2), { founders: [["s2"]] })
     expect([standing.own.blank, await silently(standing.waitingFor)]).toEqual([true, ["s1"]])
   })
 
@@ -229,7 +229,7 @@ describe("a log that has lost its end", () => {
 })
 
 describe("the log of a group", () => {
-  const alone = { first: ["s2"] }
+  const alone = { founders: [["s2"]] }
   const logAt = (sequence: number) => ({
     end: Effect.succeed({ sequence, term: 1, index: sequence }),
     newSegment: Effect.never

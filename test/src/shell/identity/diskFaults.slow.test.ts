@@ -66,7 +66,7 @@ class Run {
   /** What the log says once there are other ids than at first. */
   async #start(seat: Seat): Promise<void> {
     const isFirst = this.#first.includes(seat.id)
-    seat.life = await FakeServer.begin(seat.id, seat.disk, seat.file, { first: isFirst ? this.#first : [] })
+    seat.life = await FakeServer.begin(seat.id, seat.disk, seat.file, { founders: isFirst ? [this.#first] : [] })
     await this.#tell(seat.life)
     this.#count("starts")
   }

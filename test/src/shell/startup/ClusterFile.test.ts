@@ -79,7 +79,8 @@ describe("a cluster file", () => {
     expect((read(JSON.stringify({ ...good, groups })) as ClusterFile).sharing).toEqual({
       shards: 10,
       groups: new Map([[2, ["s1", "s3"]], [10, ["s2"]]]),
-      controller: ["s1", "s3"]
+      controller: ["s1", "s3"],
+      controllerDefaultsTo: 2
     })
     const { sharing } = read(JSON.stringify({ ...good, groups, shards: 7, hashTags: true, controller: ["s2", "s1"] })) as ClusterFile
     expect(sharing).toMatchObject({ shards: 7, controller: ["s1", "s2"] })

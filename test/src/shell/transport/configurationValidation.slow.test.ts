@@ -28,7 +28,7 @@ const cluster = async (count: number, joining: number) => {
   const first = all.slice(0, count - joining).map(({ id }) => id)
   return all.map((options) => ({
     ...options,
-    first: first.includes(options.id) ? first : [],
+    founders: first.includes(options.id) ? first : [],
     peers: first.includes(options.id) ? new Map([...options.peers].filter(([j]) => first.includes(j))) : new Map()
   }))
 }

@@ -6,8 +6,9 @@ import { expect, test } from "vitest"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 import { Configuration } from "../../../../src/raft/Server.ts"
 import { writeIdentity } from "../../../../src/shell/identity/IdentityFile.ts"
-import { confirmers, initialVoters, readVoters } from "../../../../src/shell/startup/storedVoters.ts"
+import { planOrRefuse, readLog } from "../../../../src/shell/startup/storedLogs.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
+import { defaultGroup } from "../../../../src/shell/Transport.ts"
 
 const [one, two, listed] = [["s1"], ["s1", "s2"], ["s1", "s2", "s3"]]
 const grown = Configuration([["s1", "s4"]], [], { s1: "here", s4: "there" })
@@ -42,8 +43,10 @@ test.each([
   let warns = false
   const found = await Effect.gen(function*() {
     yield* writeIdentity(directory.disk, directory.fileName, { cluster: "c", id: "s1", ...owner })
-    const stored = yield* readVoters(directory)
-    return [yield* initialVoters(stored, listed), warns, confirmers(stored, listed, "s1")]
+    const logs = new Map([[defaultGroup, yield* readLog(directory)]])
+    const file = { configuration: { servers: listed, electionTimeout: {} } }
+    const { confirmers, founders } = yield* planOrRefuse({ file, id: "s1" }, logs)
+    return [founders.get(defaultGroup), warns, confirmers]
   }).pipe(
     Effect.provide([layerMemory([record]), Logger.layer([Logger.make(() => warns = true)])]),
     Effect.runPromise
