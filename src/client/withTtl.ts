@@ -8,6 +8,6 @@ export const isTtl = (ms: unknown): ms is number => typeof ms === "number" && ms
 export const putWithTtl = (key: string, value: string, ttl: number): Swap => {
   if (!isTtl(ttl)) throw new TypeError(`ttl ${ttl}: expected milliseconds, more than 0 and at most ${maxDurationMs}`)
   // A swap reads `null` as a deletion, and fails if a deleted key has a TTL.
-  if (typeof value !== "string") throw new TypeError(`value ${String(value)}: expected a string`)
+  if (typeof value !== "string") throw new TypeError("a value with a TTL: expected a string")
   return { op: "swap", from: [], to: [[key, value]], lives: [[key, Math.ceil(ttl)]] }
 }
