@@ -10,7 +10,7 @@ import { Buffer } from "node:buffer"
 import * as net from "node:net"
 import * as tls from "node:tls"
 import { textOf } from "../wire/Address.ts"
-import { otherThan, refusalByExpiry } from "../wire/Certificates.ts"
+import { otherThan, otherThanServer, refusalByExpiry } from "../wire/Certificates.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { networkErrorText, observedLookup, pendingLookupText } from "../wire/hostNames.ts"
 import { type Bytes, encodeCommand, ProtocolError, ReplyParser, type RespValue } from "../wire/Resp.ts"
@@ -23,7 +23,7 @@ export interface ConnectOptions {
   /** Called when the DNS lookup starts, and when it ends. */
   readonly onLookup?: (isPending: boolean) => void
   readonly tls?: Certificates & {
-    /** Whose name the server's certificate must have, if that is known: certificates name servers, not hosts. */
+    /** Whose name the server's certificate must have, if that is known, or else any server's: certificates name servers, not hosts. */
     readonly server?: string
   }
 }
@@ -169,7 +169,7 @@ const open = ({ connectTimeout, host, onLookup, port, tls: secure }: ConnectOpti
       cert: secure.cert,
       key: secure.key,
       checkServerIdentity: (_, certificate) => {
-        const wrong = secure.server === undefined ? undefined : otherThan(secure.server, certificate.raw)
+        const wrong = secure.server === undefined ? otherThanServer(certificate) : otherThan(secure.server, certificate.raw)
         return wrong === undefined ? undefined : new Error(wrong)
       }
     })

@@ -72,3 +72,12 @@ export const namesServer = ({ subject, subjectaltname }: Partial<PeerCertificate
   )
   return [subject?.CN ?? [], alternatives].flat().some((name) => isServerId(name.toLowerCase()))
 }
+
+/**
+ * Why this certificate is no server's; `undefined` if it is one.
+ * @internal The package's declarations must not need Node's types.
+ */
+export const otherThanServer = (certificate: Partial<PeerCertificate>): string | undefined =>
+  namesServer(certificate)
+    ? undefined
+    : `the certificate names no server id, such as s1: CN=${certificate.subject?.CN ?? ""}`

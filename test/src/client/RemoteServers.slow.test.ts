@@ -3,7 +3,8 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import fc from "fast-check"
-import { afterEach, beforeEach, describe, expect, test } from "vitest"
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest"
+import { connect } from "../../../entries/client.ts"
 import { empty, entries, tableOf } from "../../../src/kv/Table.ts"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
@@ -192,7 +193,7 @@ describe.skipIf(!hasOpenssl)("over TLS (needs the openssl command, version 3)", 
       )
     cluster = await RespCluster.start([s1, s2, s3])
     expect(await secured(ann, byId())).toMatchObject(success("a"))
-    // An address isn't the name of anybody: the authority's signature has to do.
+    // At an address, the id of any server will do.
     expect(await secured(ann, byAddress(1))).toMatchObject(success("aa"))
     expect(await secured(undefined, byId(), 1_000)).toMatchObject({ failure: { _tag: "Unavailable" } })
     expect(await secured(certificates(["ann"]).ann, byId(), 1_000)).toMatchObject({ failure: { _tag: "Unavailable" } })
@@ -201,6 +202,18 @@ describe.skipIf(!hasOpenssl)("over TLS (needs the openssl command, version 3)", 
     expect(await secured(ann, byId(), 1_000)).toMatchObject({
       failure: { _tag: "Unavailable", reason: expect.stringMatching(/s[123]/) }
     })
+    expect(cluster.asked).toEqual([])
+  })
+
+  test.each(["reader/OU=read-only", "localhost,IP:127.0.0.1"])("a client that has only addresses refuses the certificate %s", async (name) => {
+    const { ann, [name]: other } = certificates(["ann", name])
+    await cluster.stop()
+    cluster = await RespCluster.start([other, other, other])
+    const client = connect({ servers: cluster.servers.map(({ address }) => address), certificates: ann, patience: 1_000 })
+    onTestFinished(client.close)
+    // A slow machine may end a call before the handshake.
+    await expect.poll(() => client.put("k", "v").then(() => "done", ({ message }) => message), { timeout: 20_000 })
+      .toMatch(/the certificate names no server id, such as s1: .*CN=(reader|localhost)/)
     expect(cluster.asked).toEqual([])
   })
 })
