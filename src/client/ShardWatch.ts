@@ -7,7 +7,7 @@ import { now } from "../wire/Timer.ts"
 import { attemptTimeout, isLocked, leaderOf } from "./Leader.ts"
 import type { Asked } from "./Leader.ts"
 import type { ShardView } from "./PrefixView.ts"
-import { hasOtherSharding, silent } from "./Servers.ts"
+import { needsNewClient, silent } from "./Servers.ts"
 import type { Answer, RemoteWatch, Servers } from "./Servers.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 
@@ -45,22 +45,22 @@ const reasonOf = (answer: Answer<never>): string => {
 }
 
 /**
- * The mismatch, if these answers show a cluster that was rebuilt with another sharding: every server that was reached
- * has another one. A single such server may only have taken over an address.
+ * The mismatch, if these answers show a cluster that was rebuilt with another sharding or name: every server that was
+ * reached has another one. A single such server may only have taken over an address.
  */
-const otherShardingIn = (answers: ReadonlyMap<ServerId, Answer<unknown>>): string | undefined => {
+const otherClusterIn = (answers: ReadonlyMap<ServerId, Answer<unknown>>): string | undefined => {
   let mismatch: string | undefined
   for (const [server, answer] of answers) {
     if (answer.type !== "unsent" && answer.type !== "unreachable") return undefined
-    if (answer.reason.startsWith(hasOtherSharding)) mismatch = `${server}: ${answer.reason}`
+    if (needsNewClient(answer.reason)) mismatch = `${server}: ${answer.reason}`
   }
   return mismatch
 }
 
 /**
  * Follows the shard. The effect fails, with the reason, if the first listing does: at `deadline`, or as soon as every
- * known server has refused. Later it fails only if the cluster has another sharding. It succeeds with `done` after the
- * listing of `once`, and with `sharded` if the request has no shard and the cluster turns out to be sharded.
+ * known server has refused. Later it fails only if the cluster has another sharding or name. It succeeds with `done`
+ * after the listing of `once`, and with `sharded` if the request has no shard and the cluster turns out to be sharded.
  */
 export const followShard = Effect.fnUntraced(function*(
   { clock, random, servers }: WatchContext,
@@ -138,7 +138,7 @@ export const followShard = Effect.fnUntraced(function*(
       // A refusal says more than the silence of a server that is down.
       const [refusal] = refusals
       if (!hasListed) return yield* Effect.fail(refusal?.join(": ") ?? trouble)
-      const mismatch = otherShardingIn(answers)
+      const mismatch = otherClusterIn(answers)
       if (mismatch !== undefined) return yield* Effect.fail(mismatch)
     } else if (reply.type !== "ended") return reply.type
     else if (request.mode === "once") return "done"

@@ -27,7 +27,7 @@ export interface ConnectOptions extends ClerkOptions {
   readonly servers: ReadonlyArray<string>
   /** For a cluster with TLS, PEM texts. */
   readonly certificates?: Certificates | undefined
-  /** The name of the cluster. With it, a server of another cluster gets no request. */
+  /** The name of the cluster. A server of another cluster gets no request. The default is the name of the first cluster that the client reaches. */
   readonly cluster?: string | undefined
 }
 
@@ -66,7 +66,7 @@ export interface Client {
   /**
    * The listing, and then an update whenever it has changed. Only the first listing can time out; afterwards the watch
    * reconnects until the loop is left, `signal` aborts or the client is closed. It fails after a rebuild with another
-   * sharding. A slow consumer gets merged changes.
+   * sharding or, without the option `cluster`, another name. A slow consumer gets merged changes.
    */
   readonly watch: (prefix: string, options?: WatchOptions & CallOptions) => AsyncIterableIterator<WatchUpdate>
   /** Rejects pending commands, releases the locks and ends the connections. During an outage, this can take the longest lease, plus 10 s for a pending `lock`. */

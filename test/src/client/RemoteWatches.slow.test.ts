@@ -52,7 +52,7 @@ const scripted = async (script: string) => {
   const server = net.createServer((socket) => {
     sockets.push(socket.on("error", () => {}))
     socket.on("data", (chunk) => {
-      if (chunk.includes("PING")) socket.write("+PONG\r\n*0\r\n")
+      if (chunk.includes("PING")) socket.write("+PONG\r\n*0\r\n$0\r\n\r\n")
       if (chunk.includes("HELLO")) socket.write("%0\r\n*0\r\n")
       if (chunk.includes("LOCKSTEP.WATCH\r\n$1\r\n1\r\n")) socket.write(script, "latin1")
     })

@@ -34,6 +34,10 @@ const setUp = async (list: RespValue = nil) => {
       parser.push(chunk as Buffer)
       for (let words = parser.next(); Array.isArray(words); words = parser.next()) {
         if (!firstCommands.has(socket)) firstCommands.set(socket, words[0]!)
+        if (words[0] === "INFO") {
+          socket.write("$0\r\n\r\n")
+          continue
+        }
         const isListing = words[0] === "LOCKSTEP.SERVERS"
         if (!isListing) received.push(words.join(" "))
         else if (words.length === 1) listings++

@@ -36,6 +36,7 @@ const heldServer = async () => {
       for (let words; Array.isArray(words = parser.next());) {
         // The check of a new connection is answered at once.
         if (words[0] === "LOCKSTEP.SERVERS" && words.length > 1) socket.write("*0\r\n")
+        else if (words[0] === "INFO") socket.write("$0\r\n\r\n")
         else held.push(encode(echoOf(words.at(-1)!), 2))
       }
     })

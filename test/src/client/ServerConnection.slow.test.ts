@@ -16,8 +16,8 @@ const setUp = async () => {
   const [port] = await freePorts(1)
   const sockets: Array<net.Socket> = []
   const server = net.createServer((socket) => {
-    // The only command is the check of the connection.
-    sockets.push(socket.on("error", () => {}).on("data", () => socket.write("*0\r\n")))
+    // The only commands are those that check the connection.
+    sockets.push(socket.on("error", () => {}).on("data", () => socket.write("*0\r\n$0\r\n\r\n")))
   })
   const time = { ms: 0 }
   const clock = { monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock

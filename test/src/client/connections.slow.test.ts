@@ -52,6 +52,13 @@ const clientOf = ({ address }, patience) => {
   return client
 }
 
+/** A client that names no cluster. */
+const plainClient = ({ address }, patience) => {
+  const client = connect({ servers: [`127.0.0.1:${address.port}`], patience })
+  onTestFinished(() => client.close())
+  return client
+}
+
 /** A server s1, which is no leader, forwards to the stand-in. */
 const forwarded = ({ address }, patience, work, sharding = {}) => {
   const notLeader = Effect.succeed({ type: "notLeader", leader: "s2" })
@@ -109,7 +116,7 @@ describe.each([
       _tag: "Unavailable",
       message: expect.stringContaining(cause)
     })
-    expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS"]))
+    expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
   })
 
   test("gets no forwarded request", async () => {
@@ -124,7 +131,7 @@ describe.each([
     const client = connect({ servers: servers.map(({ address }) => `127.0.0.1:${address.port}`), patience })
     onTestFinished(client.close)
     await client.put("k", "v")
-    expect(servers.map(({ commands }) => commands.at(-1))).toEqual(["LOCKSTEP.SERVERS", "LOCKSTEP.DO"])
+    expect(servers.map(({ commands }) => commands.at(-1))).toEqual(["INFO", "LOCKSTEP.DO"])
   })
 })
 
@@ -141,17 +148,47 @@ test.each(Object.entries(allKinds))("%s sends nothing to a server of another clu
   expect(new Set(server.commands)).toEqual(new Set(["LOCKSTEP.SERVERS", "INFO"]))
 })
 
+describe("a client that names no cluster", () => {
+  const advice = /belongs to cluster "theirs", not to "ours".*connect again/
+  const named = (cluster) => bulk(`lockstep_cluster:${cluster}\r\n`)
+
+  test.each([
+    ["a write", (client) => client.put("k", "v")],
+    ["a read", (client) => client.get("k")],
+    ["a lock", (client) => client.lock("report", { patience: 1000 })],
+    ["a listing", (client) => client.list("k")]
+  ])("sends %s only to the cluster that it reached first", async (_, call) => {
+    let cluster = "ours"
+    const server = await standIn(cluster, { INFO: () => named(cluster), PING: "+PONG" })
+    const client = plainClient(server, 1000)
+    const outcomeOf = (promise) => promise.then(() => "done", ({ message }) => message)
+    // A slow machine may end a call before the check.
+    const eventually = (work) => expect.poll(() => outcomeOf(work()), { timeout: 20_000 })
+    await eventually(() => client.put("k", "v")).toBe("done")
+
+    cluster = "theirs"
+    for (const socket of server.sockets) socket.destroy()
+    server.commands.length = 0
+    await eventually(() => call(client)).toMatch(advice)
+    expect(server.commands.filter((name) => !["PING", "LOCKSTEP.SERVERS", "INFO"].includes(name))).toEqual([])
+    await plainClient(server, 60_000).put("k", "v")
+
+    cluster = "ours"
+    await eventually(() => client.put("k", "v")).toBe("done")
+  })
+
+  test("fails at once if its certificate has no role", async () => {
+    const denied = "-NOPERM the caller's role is none"
+    const server = await standIn("ours", { "LOCKSTEP.SERVERS": denied, INFO: denied, "LOCKSTEP.OPEN": denied })
+    await expect(plainClient(server, 3_600_000).put("k", "v")).rejects.toThrow("NOPERM")
+  })
+})
+
 describe("the sharding of a server", () => {
   const info = (shards, hashTags = 0) => bulk(`lockstep_shards:${shards}\r\nlockstep_hash_tags:${hashTags}\r\n`)
   const count = ({ commands }, name) => commands.filter((one) => one === name).length
   const forward = (server, patience, work = (gateway) => gateway.execute(put)) =>
     forwarded(server, patience, work, { shards: 8 })
-  /** A client that names no cluster. */
-  const plainClient = ({ address }, patience) => {
-    const client = connect({ servers: [`127.0.0.1:${address.port}`], patience })
-    onTestFinished(() => client.close())
-    return client
-  }
 
   test.each([
     ["10 shards", { INFO: info(10) }],
@@ -175,14 +212,14 @@ describe("the sharding of a server", () => {
     const server = await standIn("ours", { INFO: info(8), "LOCKSTEP.OPEN": openings("-SHARDED 8 shards: say which") })
     const client = plainClient(server, 60_000)
     await Promise.all(Array.from({ length: 20 }, (_, n) => client.put(`k${n}`, "v")))
-    expect(count(server, "INFO")).toBe(server.sockets.length)
-    expect(server.commands.indexOf("INFO")).toBeLessThan(server.commands.indexOf("LOCKSTEP.DO"))
+    expect(count(server, "INFO")).toBe(server.sockets.length + 1)
+    expect(server.commands.lastIndexOf("INFO")).toBeLessThan(server.commands.indexOf("LOCKSTEP.DO"))
   })
 
-  test("a client does not ask for it without shards", async () => {
+  test("a client checks a connection only once without shards", async () => {
     const server = await standIn("ours")
     await plainClient(server, 60_000).put("k", "v")
-    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([0, 1])
+    expect([count(server, "INFO"), count(server, "LOCKSTEP.OPEN")]).toEqual([server.sockets.length, 1])
   })
 })
 

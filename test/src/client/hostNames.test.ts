@@ -19,8 +19,8 @@ const host = "server.test"
 afterEach(() => void vi.useRealTimers())
 
 const listening = async (): Promise<number> => {
-  // The only command is the check of a connection.
-  const serve = (socket: net.Socket) => socket.on("error", () => {}).on("data", () => socket.write("*0\r\n"))
+  // The only commands are those that check a connection.
+  const serve = (socket: net.Socket) => socket.on("error", () => {}).on("data", () => socket.write("*0\r\n$0\r\n\r\n"))
   const server = net.createServer(serve).listen(0, "127.0.0.1")
   onTestFinished(() => void server.close())
   await once(server, "listening")

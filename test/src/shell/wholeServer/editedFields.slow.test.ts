@@ -133,6 +133,33 @@ describe("another number of shards", () => {
   })
 })
 
+test("a restore under a new name ends the calls and watches of a client, until it connects again", async () => {
+  const cluster = await runningCluster(one)
+  const servers = [cluster.addressesOf("s1").clients]
+  const [client, later] = [connect({ servers, patience: 3000 }), connect({ servers, patience: 300_000 })]
+  const watcher = connect({ servers, patience: 300_000 })
+  onTestFinished(async () => void await Promise.all([client, later, watcher].map(({ close }) => close())))
+  await cluster.until("s1", "to take a write", () => client.put("k", "first").then(() => true, () => false))
+  const watch = watcher.watch("k")
+  await watch.next()
+  await cluster.admin("backup", "backup")
+  await cluster.stop()
+  cluster.moveDataAway("s1")
+  cluster.list(one, { cluster: "restored" })
+  expect(await cluster.run("restore", "backup", "--cluster", "lockstep.json", "--data", "data")).toMatchObject({
+    code: 0
+  })
+  await cluster.start(one)
+  const advice = /belongs to cluster "restored".*connect again/
+  await cluster.until("s1", "to be refused by the client", async () => {
+    const outcome = await client.put("k", "second").then(() => "acknowledged", ({ message }) => message)
+    expect(outcome).not.toBe("acknowledged")
+    return advice.test(outcome)
+  })
+  await expect(watch.next()).rejects.toThrow(advice)
+  expect(await later.get("k")).toBe("first")
+})
+
 describe("a new data directory", () => {
   test.for([
     { kind: "the store", fields: {} },
