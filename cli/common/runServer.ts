@@ -10,7 +10,7 @@ import packageJson from "../../package.json" with { type: "json" }
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readStoreFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
-import { portConflict } from "../../src/shell/clusterFileChecks.ts"
+import { missingRoles, portConflict } from "../../src/shell/clusterFileChecks.ts"
 import type { Standing } from "../../src/shell/identity/IdentityService.ts"
 import { reloadCertificates } from "../../src/shell/startup/CertificateReload.ts"
 import { closingMs, OnClosing } from "../../src/shell/startup/GracefulShutdown.ts"
@@ -77,6 +77,8 @@ const layerShared = <E>(options: ShardedServerOptions<E>) =>
 const fileFor = Effect.fnUntraced(
   function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
     const file = yield* readStoreFile(flags.cluster)
+    const undecided = missingRoles(file)
+    if (undecided !== undefined) return yield* badInput(`${flags.cluster}: ${undecided}`)
     if (file.sharing !== undefined) sizeThreadPool(file.sharing)
     const place = yield* addressFromFlags(flags, file.addresses)
     if (place !== undefined) {

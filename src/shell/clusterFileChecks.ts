@@ -30,6 +30,17 @@ export const portConflict = (file: ClusterFile, id: string): string | undefined 
   return clashes(peerPorts(file))[0] ?? clashes(fieldsOf(id, { ...reached, ...listen }))[0]
 }
 
+/**
+ * Why no server may start with this file. No default is safe: `false` leaves the data open, and `true` locks out
+ * existing clients and monitoring. A client needs no choice, so reading the file does not check this.
+ */
+export const missingRoles = ({ certificates, roles }: ClusterFile): string | undefined =>
+  certificates === undefined || roles !== undefined
+    ? undefined
+    : "tls.roles is required: with true, each client needs a role in its certificate, and the http port uses TLS; "
+      + "with false, every certificate has full access, and the http port serves backups and administration without one. "
+      + "See docs/run/tls.md#roles"
+
 export const likelyMistakes = (file: ClusterFile): ReadonlyArray<string> => {
   const { electionTimeout: { max, min }, heartbeatInterval, maxRaftStateBytes, maxStateBytes = 0 } = file.configuration
   const usualRanges = [

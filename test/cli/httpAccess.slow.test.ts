@@ -178,8 +178,8 @@ describe.skipIf(!hasOpenssl)("with the certificates that the manual creates", ()
     expect(await statusOf(server.port, "GET /a-new-route", made.of("app"))).toBe(403)
   })
 
-  test("without roles, a cluster with TLS serves every route without a certificate", async () => {
-    const server = await serve({ tls: made.pathsOf("s1") })
+  test("with roles turned off, a cluster with TLS serves every route without a certificate", async () => {
+    const server = await serve({ tls: { ...made.pathsOf("s1"), roles: false } })
     expect(await allowed(server, {})).toEqual(server.routes)
   })
 

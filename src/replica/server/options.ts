@@ -5,7 +5,7 @@ import * as Predicate from "effect/Predicate"
 import { resolve } from "node:path"
 import { ClusterFileError, clusterFrom, readClusterFile } from "../../shell/ClusterFile.ts"
 import type { ClusterOptions } from "../../shell/ClusterFile.ts"
-import { portConflict } from "../../shell/clusterFileChecks.ts"
+import { missingRoles, portConflict } from "../../shell/clusterFileChecks.ts"
 import { qualifiedName } from "../../shell/machineName.ts"
 import type { ServerOptions } from "../../shell/startup/Assembly.ts"
 import { adoptStandalone, layerNoPeers, standaloneFile, standaloneId } from "./standalone.ts"
@@ -55,8 +55,8 @@ const inCluster = Effect.fnUntraced(function*(machine: string, given: Cluster, o
   const id = options.id ?? (ids.length === 1 && !joins ? ids[0] : undefined)
   if (id === undefined) return yield* invalid(`id is required (${cluster} has ${ids.join(", ")})`)
   if (!ids.includes(id)) return yield* unusable(`no server ${id} (there are ${ids.join(", ")})`)
-  const conflict = portConflict(file, id)
-  if (conflict !== undefined) return yield* unusable(conflict)
+  const problem = missingRoles(file) ?? portConflict(file, id)
+  if (problem !== undefined) return yield* unusable(problem)
   const server: ServerOptions = { file, folder, id, joins }
   yield* adoptStandalone(server, machine)
   return server

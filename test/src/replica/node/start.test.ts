@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import * as Tracer from "effect/Tracer"
 import { execFile } from "node:child_process"
+import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { expect, it } from "vitest"
@@ -59,6 +60,17 @@ it.each([{ timeout: 0 }, { timeout: Number.NaN }, { timeout: Infinity }, { timeo
     expect(error.message).toContain(`${Object.keys(option)[0]}: expected`)
   }
 )
+
+it("start refuses tls without roles, names both choices, and writes nothing", async () => {
+  const pem = join(root, "any.pem")
+  writeFileSync(pem, "")
+  const cluster = { cluster: "c", servers: { s1: { peers: "127.0.0.1:1" } }, tls: { ca: pem, cert: pem, key: pem } }
+  await expect(start(adder, { ...options("roles"), cluster })).rejects.toMatchObject({
+    _tag: "StartError",
+    message: expect.stringMatching(/^cluster: tls.roles is required: with true, .*; with false, /)
+  })
+  expect(existsSync(options("roles").data)).toBe(false)
+})
 
 it.each([
   [{ drainTimeout: -1 }, "drainTimeout: expected"],

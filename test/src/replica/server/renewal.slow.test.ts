@@ -26,7 +26,7 @@ test("unusable certificate files are reported, and renewed ones are served", { t
   const [old, renewed] = [new HowToCertificates(), new HowToCertificates()]
   onTestFinished(() => [old, renewed].forEach((certificates) => certificates.remove()))
   const paths = old.pathsOf("s1")
-  const cluster = site.file("one.json", ["s1"], { tls: paths })
+  const cluster = site.file("one.json", ["s1"], { tls: { ...paths, roles: false } })
   const [first, second] = [old, renewed].map((one) => new X509Certificate(one.of("s1").cert).fingerprint256)
   const presented = async ({ ca, cert, key } = old.of("s2")): Promise<string> => {
     const socket = connect({ ...addressOf(site.address("s1", "peers"))!, ca, cert, key, servername: "s1" })

@@ -40,9 +40,16 @@ test.skipIf(!hasOpenssl)("a cluster with TLS gets roles under load (needs OpenSS
     cluster.configure(name, { ...layout, tls: { ...made.pathsOf(name), ...more } })
     return `${cluster.folderOf(name)}.json`
   }
-  for (const id of cluster.ids) configure(id)
+  for (const id of cluster.ids) configure(id, { roles: false })
   cluster.start()
   await joinGroups(cluster)
+  // Only a server needs the field `roles`.
+  for (const command of [["put", "greeting", "hello"], ["admin", "config"]]) {
+    await until(
+      command.join(" "),
+      async () => (await ended(lockstep(...command, "--cluster", configure("plain")))).code === 0
+    )
+  }
 
   const app = clientOf("app")
   const errors: Array<unknown> = []

@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { writeFileSync } from "node:fs"
+import { existsSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
@@ -118,11 +118,20 @@ describe("a server doesn't start", () => {
     expect(said).toMatch(/^cannot listen on 0\.0\.0\.0:\d+ for HTTP: the address can be reached from other machines/)
   })
 
+  test.each([[[]], [["--join"]]])("with tls but no roles, and writes nothing (flags: %j)", async (flags) => {
+    writeFileSync(join(folder, "none.pem"), "none")
+    const tls = { ca: "none.pem", cert: "none.pem", key: "none.pem" }
+    const { code, said } = await serve(["--cluster", file({ tls }), "--id", "s1", "--data", join(folder, "new"), ...flags]).ended
+    expect(code).toBe(2)
+    expect(said).toMatch(/^DIR\/cluster.json: tls.roles is required: with true, .*; with false, [^\n]*$/)
+    expect(existsSync(join(folder, "new"))).toBe(false)
+  })
+
   test("with an id that its cluster hasn't, or certificates that are none", async () => {
     expect(await serve(["--cluster", file(), "--id", "s4", "--data", join(folder, "data")]).ended)
       .toEqual({ code: 2, said: "DIR/cluster.json: no server s4 (there are s1)" })
     writeFileSync(join(folder, "none.pem"), "none")
-    const tls = { ca: "none.pem", cert: "none.pem", key: "none.pem" }
+    const tls = { ca: "none.pem", cert: "none.pem", key: "none.pem", roles: true }
     const { code, said } = await serve(["--cluster", file({ tls }), "--id", "s1", "--data", join(folder, "data")]).ended
     expect(code).toBe(2)
     expect(said).toMatch(/^TLS files: [^\n]*$/)
