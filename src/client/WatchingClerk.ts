@@ -14,8 +14,7 @@ export interface WatchingClerk extends Clerk {
   /**
    * The listing, and then an update whenever it has changed. Only the first listing can time out; afterwards the
    * stream reconnects for as long as it runs, and fails only after a rebuild with another sharding or, without the
-   * option `cluster`, another name. A slow consumer
-   * gets merged changes.
+   * option `cluster`, another name. A slow consumer gets merged changes.
    */
   readonly watch: (prefix: string, options?: WatchOptions) => Stream.Stream<WatchUpdate, Unavailable>
 }

@@ -27,7 +27,7 @@ export interface ConnectOptions extends ClerkOptions {
   readonly servers: ReadonlyArray<string>
   /** For a cluster with TLS, PEM texts. */
   readonly certificates?: Certificates | undefined
-  /** The name of the cluster. A server of another cluster gets no request. The default is the name of the first cluster that the client reaches. */
+  /** The name of the cluster; default: that of the first server reached. A server of another cluster gets no request. */
   readonly cluster?: string | undefined
 }
 
