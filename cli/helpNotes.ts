@@ -381,10 +381,12 @@ Exit codes:
   130  Interrupted`,
 
   lock: `
-The lock is released once the command's whole process group has exited.
+The lock is released once the command's whole process group has exited. A lock that is no
+longer renewed outlives its lease by the grace period (at most one lease) and a margin, so that a
+cut-off command ends before the next holder starts.
 
 The exit code is the command's own, or 128 plus the number of the signal that killed it. Otherwise:
-  1  The lock was lost. The process group got SIGTERM, and SIGKILL after --grace
+  1  The lock was lost. The process group got SIGTERM, and SIGKILL after that grace period
   2  Bad usage
   3  The command did not run: the lock was not free in time, or no server replied
   4  The command does not exist`,

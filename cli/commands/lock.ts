@@ -7,12 +7,13 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { makeClerk } from "../../src/client/Clerk.ts"
-import { lock as take, defaultLeaseMs } from "../../src/client/Lock.ts"
+import { defaultLeaseMs, lockWithExtraTtl } from "../../src/client/Lock.ts"
 import { layer } from "../../src/client/RemoteServers.ts"
 import { defaultTimeout, whom } from "../common/asking.ts"
 import { flags } from "../common/askingCommand.ts"
 import { badInput, Ending, missingTool } from "../common/Ending.ts"
 import { startJob } from "../common/Job.ts"
+import type { Job } from "../common/Job.ts"
 
 /** The command has ended, and so does this one, with its exit code. */
 class Ended extends Data.TaggedError("Ended")<{ readonly code: number }> {
@@ -21,22 +22,23 @@ class Ended extends Data.TaggedError("Ended")<{ readonly code: number }> {
 }
 
 /** The command's exit code, once its process group has ended. An interrupt ends the group, and waits for it. */
-const run = (
-  words: ReadonlyArray<string>,
-  variables: Readonly<Record<string, string>>,
-  grace: number
-): Effect.Effect<number, Ending> =>
+const exitCodeOf = ({ ended, terminate }: Job, command: string): Effect.Effect<number, Ending> =>
   Effect.callback((resume) => {
-    const { ended, terminate } = startJob(words, { ...process.env, ...variables }, grace)
     const reported = ended.then(
       (code) => resume(Effect.succeed(code)),
-      ({ message }: Error) => resume(missingTool(`${words[0]}: ${message}`))
+      ({ message }: Error) => resume(missingTool(`${command}: ${message}`))
     )
     return Effect.promise(() => {
       terminate()
       return reported
     })
   })
+
+/**
+ * The time for which the key outlives the lease, in milliseconds. After the grace period, one second covers a late
+ * notice of the loss and the delivery of SIGKILL, and 1% covers clock drift.
+ */
+const extraTtlOf = (leaseMs: number, graceMs: number): number => Math.ceil(graceMs + 1000 + (leaseMs + graceMs) / 100)
 
 /** Seconds. */
 const defaultGrace = 10
@@ -51,7 +53,7 @@ const words = Argument.String("command").pipe(
 )
 const lease = Flag.Finite("lease").pipe(
   Flag.withDescription(
-    `lease in seconds: the lock expires this long after its last renewal (default ${defaultLeaseMs / 1000})`
+    `lease in seconds: the command is ended this long after the last renewal (default ${defaultLeaseMs / 1000})`
   ),
   Flag.withDefault(defaultLeaseMs / 1000)
 )
@@ -89,22 +91,29 @@ export const lock = Command.make(
       json: false
     })
     if ("message" in options) return yield* badInput(options.message)
+    const leaseMs = Math.round(1000 * given.lease)
+    // After a crash, the next holder waits for this time too, so the lease limits it.
+    const graceAfterLoss = Math.min(1000 * given.grace, leaseMs)
     const code = yield* Effect.scoped(Effect.gen(function*() {
       const clerk = yield* makeClerk()
+      const wanted = { lease: leaseMs, patience: 1000 * patience, ephemeral: given.ephemeral }
       const { lost, token } = yield* Effect.mapError(
-        take(clerk, given.name, {
-          lease: Math.round(1000 * given.lease),
-          patience: 1000 * patience,
-          ephemeral: given.ephemeral
-        }),
+        lockWithExtraTtl(clerk, given.name, wanted, extraTtlOf(leaseMs, graceAfterLoss)),
         ({ message }) => new Ending({ ending: "undecided", message })
       )
+      if (yield* Effect.raceFirst(Effect.as(lost, true), Effect.succeed(false))) {
+        const message = `not done: acquiring the lock ${given.name} took longer than its lease`
+        return yield* new Ending({ ending: "undecided", message })
+      }
       const isLost = new Ending({
         ending: "violated",
         message: `the lock ${given.name} was lost, and the command was told to end`
       })
-      const job = run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }, 1000 * given.grace)
-      return yield* Effect.raceFirst(job, Effect.andThen(lost, isLost))
+      const env = { ...process.env, LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }
+      const job = startJob(given.words, env, 1000 * given.grace)
+      // This fiber outlasts an interrupt, so a loss also shortens a grace period that has already begun.
+      yield* Effect.forkScoped(Effect.map(lost, () => job.terminate(graceAfterLoss)))
+      return yield* Effect.raceFirst(exitCodeOf(job, given.words[0]!), Effect.andThen(lost, isLost))
     })).pipe(Effect.provide(layer(options)))
     if (code !== 0) return yield* new Ended({ code })
   })

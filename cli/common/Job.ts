@@ -9,8 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises"
 export interface Job {
   /** The command's exit code as a shell reports it, once its whole group has ended. Rejects if it can't start. */
   readonly ended: Promise<number>
-  /** Sends SIGTERM to the group, and SIGKILL after the grace period. */
-  readonly terminate: () => void
+  /** Sends SIGTERM to the group, and SIGKILL after `within` milliseconds at the latest; by default, the grace period. */
+  readonly terminate: (within?: number) => void
 }
 
 /** Windows has no process groups: only the command itself is ended there. */
@@ -55,21 +55,28 @@ const startWatchdog = (group: number): ChildProcess =>
 /** Starts the command, and forwards this process's signals to its group. `grace` is in milliseconds. */
 export const startJob = (words: ReadonlyArray<string>, env: NodeJS.ProcessEnv, grace: number): Job => {
   const sent = new Set<NodeJS.Signals>()
-  let deadline: NodeJS.Timeout | undefined
+  const deadlines: Array<NodeJS.Timeout> = []
+  let hasEnded = false
   const send = (signal: NodeJS.Signals): void => {
     if (child.pid === undefined) return
     if (hasGroups) signalGroup(child.pid, signal)
     else child.kill()
+  }
+  const killAfter = (ms: number): void => {
+    if (!hasEnded) deadlines.push(setTimeout(() => send("SIGKILL"), ms))
   }
   const end = (signal: NodeJS.Signals): void => {
     sent.add(signal)
     send(signal)
     // A stopped process handles no signal.
     send("SIGCONT")
-    deadline ??= setTimeout(() => send("SIGKILL"), grace)
+    killAfter(grace)
   }
-  // Many programs skip their cleanup on a second SIGTERM.
-  const terminate = (): void => sent.has("SIGTERM") ? undefined : end("SIGTERM")
+  const terminate = (within = grace): void => {
+    // Many programs skip their cleanup on a second SIGTERM.
+    if (!sent.has("SIGTERM")) end("SIGTERM")
+    killAfter(within)
+  }
   const listeners = new Map<NodeJS.Signals, () => void>(endingSignals.map((signal) => [signal, () => end(signal)]))
   // Ctrl-Z is ignored: it would suspend this process alone, and leave the job running unsupervised.
   if (hasGroups) listeners.set("SIGWINCH", () => send("SIGWINCH")).set("SIGTSTP", () => {})
@@ -86,7 +93,8 @@ export const startJob = (words: ReadonlyArray<string>, env: NodeJS.ProcessEnv, g
       send("SIGKILL")
       return code ?? 128 + constants.signals[signal]
     } finally {
-      clearTimeout(deadline)
+      hasEnded = true
+      deadlines.forEach(clearTimeout)
       watchdog?.kill("SIGKILL")
       for (const [signal, listener] of listeners) process.off(signal, listener)
     }

@@ -101,19 +101,17 @@ interface Acquired {
   readonly until: number
 }
 
-/**
- * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` does not prove another holder:
- * an outage gives it too, and its `reason` tells them apart. After an error with any cause but another holder, the
- * lock may stay acquired without a holder until its lease expires.
- */
-export const lock = Effect.fnUntraced(function*(
+/** `lock`, with a key that outlives each lease by `extraMs`. A holder has that time to stop its work after `lost`. */
+export const lockWithExtraTtl = Effect.fnUntraced(function*(
   clerk: Clerk,
   name: string,
-  { ephemeral = false, lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions = {}
+  { ephemeral = false, lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions,
+  extraMs: number
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
   if (!Number.isSafeInteger(asked) || asked < 1)
     return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
   const lease = Math.min(asked, maxDurationMs)
+  const ttl = Math.min(lease + extraMs, maxDurationMs)
   const clock = yield* Clock.Clock
   const deadline = now(clock) + timeoutMs
   const lost = Deferred.makeUnsafe<void>()
@@ -142,7 +140,7 @@ export const lock = Effect.fnUntraced(function*(
   const tryOrdinary = Effect.fnUntraced(function*(greatest: string | null) {
     const epoch = yield* currentEpoch
     const token = tokenAfter(tokenFloor(greatest, epoch))
-    return yield* acquireBy(TakeAbove(name, greatest, epoch, lease), token, (later) => isCurrent(token, later))
+    return yield* acquireBy(TakeAbove(name, greatest, epoch, ttl), token, (later) => isCurrent(token, later))
   })
 
   const tryEphemeral = Effect.gen(function*() {
@@ -151,7 +149,7 @@ export const lock = Effect.fnUntraced(function*(
     const acquireWith = (token: number, swap: Swap): ReturnType<typeof acquireBy> =>
       acquireBy(swap, token, (later) => isCurrent(countOf(token), counterFloor(later)))
     const next = ephemeralToken(tokenAfter(tokenFloor(count, counterFloor(epoch))), epoch)
-    const atOnce = yield* acquireWith(next, TakeEphemeral(name, count, next, lease, counter))
+    const atOnce = yield* acquireWith(next, TakeEphemeral(name, count, next, ttl, counter))
     if (atOnce !== undefined || (yield* clerk.get(name)) !== null) return atOnce
     // The lock is still free, so another name has used the counter. The following steps cannot conflict with that name.
     const ticket = yield* newTicket
@@ -162,7 +160,7 @@ export const lock = Effect.fnUntraced(function*(
         const drawn = isReserved ? yield* clerk.execute(Draw(counter)) : null
         if (typeof drawn !== "string" || !isCount(drawn)) return undefined
         const token = ephemeralToken(Number(drawn), epoch)
-        return confirmed = yield* acquireWith(token, Confirm(name, ticket, token, lease))
+        return confirmed = yield* acquireWith(token, Confirm(name, ticket, token, ttl))
       }),
       (isReserved) => isReserved && confirmed === undefined ? release(ticket) : Effect.void
     )
@@ -182,6 +180,8 @@ export const lock = Effect.fnUntraced(function*(
     }
   })
   const { token, until } = yield* acquire
+  // The holder must know of a slow acquisition before it begins its work.
+  if (now(clock) >= until) yield* Deferred.succeed(lost, undefined)
 
   /** Renews the lock until it is lost. A renewal without a reply proves nothing, and there may be time for a retry. */
   const keepAlive = Effect.gen(function*() {
@@ -190,7 +190,7 @@ export const lock = Effect.fnUntraced(function*(
       const [began, left] = [now(clock), last - now(clock)]
       // A holder that has slept past its lease still tries to renew: the lock may not have been acquired since.
       const reply = yield* Effect.catch(
-        clerk.execute(Renew(name, token, lease), Math.max(left, maxPollIntervalMs)),
+        clerk.execute(Renew(name, token, ttl), Math.max(left, maxPollIntervalMs)),
         () => Effect.succeed(undefined)
       )
       if (reply === false) return
@@ -208,3 +208,14 @@ export const lock = Effect.fnUntraced(function*(
   })
   return { name, token, lost: Deferred.await(lost), swap, put: (key, value) => Effect.asVoid(swap([], [[key, value]])) }
 })
+
+/**
+ * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` does not prove another holder:
+ * an outage gives it too, and its `reason` tells them apart. After an error with any cause but another holder, the
+ * lock may stay acquired without a holder until its lease expires.
+ */
+export const lock = (
+  clerk: Clerk,
+  name: string,
+  options: LockOptions = {}
+): Effect.Effect<Lock, ClerkError, Scope.Scope> => lockWithExtraTtl(clerk, name, options, 0)

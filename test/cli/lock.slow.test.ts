@@ -1,12 +1,15 @@
 // Goal: `lockstep lock` runs its command only while it holds the lock, and exits as its help says.
 // Method: run it against servers without Raft.
 import { spawn } from "node:child_process"
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, beforeEach, expect, test } from "vitest"
 import { valueOf } from "../../src/kv/Map.ts"
 import { set, tableOf } from "../../src/kv/Table.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { main } from "../support/Program.ts"
+import { temporaryDirectory } from "../support/temporary.ts"
 import { until } from "../../check/tools/support/until.ts"
 
 let cluster: RespCluster
@@ -22,7 +25,7 @@ const lock = (program: string, ...flags: ReadonlyArray<string>) => {
     "lock",
     "l",
     "--servers",
-    cluster.servers[0]!.address,
+    cluster.servers.find(({ id }) => id === cluster.leader)!.address,
     ...flags,
     "--",
     process.execPath,
@@ -137,6 +140,57 @@ test.each([["SIGTERM", 143], ["a lost lock", 1], ["SIGKILL", null]] as const)(
     expect(said()).not.toContain("survived")
   }
 )
+
+/** A program that appends `a` to the file while it works. It runs `onSignal` on SIGTERM, and ends within a minute. */
+const worker = (file: string, onSignal: string): string =>
+  `const write = (text) => fs.appendFileSync(${JSON.stringify(file)}, text)
+    process.on("SIGTERM", () => { write("T"); ${onSignal} })
+    setInterval(() => write("a"), 20); setTimeout(() => process.exit(), 60_000)`
+
+/** As with `docker run`, the worker is outside the process group, and gets only the signals that the command forwards. */
+const forwarding = (program: string): string =>
+  `const options = { detached: true, stdio: "inherit" }
+    process.on("SIGTERM", () => worker.kill())
+    const worker = child_process.spawn(process.execPath, ["-e", ${JSON.stringify(program)}], options)`
+
+test.each([
+  ["forwards SIGTERM", (file) => forwarding(worker(file, "setTimeout(() => process.exit(), 1500)")), []],
+  ["ignores SIGTERM", (file) => worker(file, ""), []],
+  ["ignores SIGTERM under an ephemeral lock", (file) => worker(file, ""), ["--ephemeral"]],
+  ["has already ignored a SIGINT", (file) => `process.on("SIGINT", () => {}); ${worker(file, "")}`, [], "SIGINT"]
+])("a cut-off command that %s ends before the next holder starts", async (_, program, flags, signal) => {
+  const file = join(temporaryDirectory(), "work")
+  writeFileSync(file, "")
+  const first = lock(program(file), "--lease", "3", "--grace", "600", ...flags)
+  await until("the command to work", () => readFileSync(file, "utf8") !== "")
+  if (signal !== undefined) first.child.kill(signal)
+  await cluster.servers[0]!.stop()
+  cluster.leader = "s2"
+  expect(await lock(`fs.appendFileSync(${JSON.stringify(file)}, "B")`, ...flags).ended).toMatchObject({ status: 0 })
+  // An overlap needs some time to show. A slow machine can only hide it.
+  await sleep(200)
+  expect(readFileSync(file, "utf8").replace(/a+/g, "a")).toBe("aTaB")
+  expect(await first.ended).toMatchObject({ status: 1 })
+})
+
+test.each([
+  [[], 21_200],
+  [["--grace", "0"], 11_100],
+  [["--lease", "60", "--grace", "600"], 122_200]
+])("with %j, the key outlives the lease by the grace period and a margin", async (flags, ttl) => {
+  expect(await lock("", ...flags).ended).toMatchObject({ status: 0 })
+  expect(cluster.asked.flatMap(([, { operation }]) => operation?.lives ?? [])).toContainEqual(["l", ttl])
+})
+
+test("lock does not run the command if the acquisition has outlasted the lease", async () => {
+  cluster.reads = []
+  cluster.servers[0]!.next = "lose"
+  expect(await lock("console.log('runs')", "--lease", "0.001").ended).toEqual({
+    status: 3,
+    stdout: "",
+    stderr: "not done: acquiring the lock l took longer than its lease\n"
+  })
+})
 
 test.each([
   [["--lease", "0"], 2, "--lease 0: expected more than 0\n"],
