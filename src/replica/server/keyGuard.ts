@@ -1,12 +1,14 @@
 /**
- * Keeps a machine with unstable keys from beginning a group of several servers. A start cannot tell a new group from a
- * replaced disk, because both have an empty directory. So each start only warns, and the leader refuses.
+ * Keeps a machine with unstable keys from beginning a group of several servers, and from growing into one. A start
+ * cannot tell a new group from a replaced disk, because both have an empty directory. So each start only warns, and the
+ * leader refuses.
  */
 import * as Effect from "effect/Effect"
 import type { Answer } from "../../client/Servers.ts"
 import type { Reply } from "../../kv/Sessions.ts"
 import { Members } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
+import type { Changed, Wish } from "../../shell/replica/MembershipStatus.ts"
 import type { RunningReplica } from "../../shell/replica/Replicated.ts"
 import { hasBegun } from "../machine/Hosted.ts"
 import type { Hosted, HostedRequest } from "../machine/Hosted.ts"
@@ -17,7 +19,10 @@ type Guarded = RunningReplica<Hosted<any>, HostedRequest, Reply, never>
 
 export interface KeyGuard {
   readonly warn: Effect.Effect<void>
-  /** The replica, with an `ask` that refuses the initial state and all commands in a new group of several servers. */
+  /**
+   * The replica, with an `ask` that refuses the initial state and all commands in a new group of several servers, and
+   * a `reconfigure` that refuses a second member.
+   */
   readonly refusing: <R extends Guarded>(replica: R) => R
 }
 
@@ -46,6 +51,11 @@ export const keyGuard = ({ name, state }: AnyMachine, id: ServerId): KeyGuard =>
   })
   const refusing = <R extends Guarded>(replica: R): R => ({
     ...replica,
+    reconfigure: Effect.fnUntraced(function*(wish: Wish): Effect.fn.Return<Changed> {
+      const members = Members((yield* replica.status).configuration)
+      const addsSecond = members.length === 1 && [...wish.voters, ...wish.learners].some((one) => one !== members[0])
+      return addsSecond ? { type: "refused", reason: warning } : yield* replica.reconfigure(wish)
+    }),
     ask: Effect.fnUntraced(function*(request: HostedRequest, timeoutMs?: number) {
       const mustRefuse = (request.type === "begin" || request.type === "command")
         && (yield* leadsNewGroupOfSeveral(replica))

@@ -61,12 +61,41 @@ it("an existing group of three only warns, also at a server whose directory is e
   expect(log()).not.toContain("cannot begin")
 })
 
-it("a single server only warns, and another may join it", async () => {
+it("a single server refuses a second member, until its keys are a Struct", async () => {
   const [site, log] = [await Site.make(), watchLog()]
-  const first = await serve(site, byClass, "s1", { cluster: site.file("one.json", ["s1"]) })
+  const [one, two] = [site.file("one.json", ["s1"]), site.file("two.json", ["s1", "s2"])]
+  const first = await serve(site, byClass, "s1", { cluster: one })
   expect(await first.submit(new Seat({ n: 1 }))).toBe(0)
-  expect(log()).toMatch(/seats is safe only on a single server: .*state.taken/)
-  const second = await serve(site, byClass, "s2", { cluster: site.file("two.json", ["s1", "s2"]), join: true })
-  await first.addMember("s2", { peers: site.address("s2", "peers") })
-  expect(await second.submit(new Seat({ n: 2 }))).toBe(1)
+  const refusal = /seats is safe only on a single server: .*state.taken/
+  expect(log()).toMatch(refusal)
+  const second = await serve(site, byStruct, "s2", { cluster: two, join: true })
+  const peers = site.address("s2", "peers")
+  for (const learner of [true, false]) {
+    await expect(first.addMember("s2", { peers, learner }))
+      .rejects.toMatchObject({ _tag: "ChangeRefused", reason: expect.stringMatching(refusal) })
+  }
+  expect(await site.lockstep("admin", "add", "s2", "--cluster", two))
+    .toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) })
+  expect(await first.status()).toMatchObject({ voters: ["s1"], learners: [] })
+  await first.close()
+
+  const corrected = await serve(site, byStruct, "s1", { cluster: one })
+  expect(await corrected.submit({ n: 2 })).toBe(1)
+  await corrected.addMember("s2", { peers })
+  expect(await second.submit({ n: 3 })).toBe(2)
+})
+
+it("a group that already has two members may still add one", async () => {
+  const site = await Site.make()
+  watchLog()
+  const [pair, cluster] = [["s1", "s2"], site.file("two.json", ["s1", "s2"])]
+  const old = await Promise.all(pair.map((id) => serve(site, byStruct, id, { cluster })))
+  await old[0]!.submit({ n: 1 })
+  await Promise.all(old.map((node) => node.close()))
+
+  const [first] = await Promise.all(pair.map((id) => serve(site, byClass, id, { cluster })))
+  await first!.submit(new Seat({ n: 2 }))
+  const all = site.file("three.json", ids)
+  await serve(site, byClass, "s3", { cluster: all, join: true })
+  expect(await site.lockstep("admin", "add", "s3", "--cluster", all)).toMatchObject({ code: 0 })
 })
