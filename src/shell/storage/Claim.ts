@@ -5,6 +5,7 @@ import * as path from "node:path"
 import { DatabaseSync } from "./NodeSqlite.ts"
 import type * as Scope from "effect/Scope"
 import { StorageError } from "../Storage.ts"
+import { holdSocket, isSocketHeld } from "./directorySocket.ts"
 import { diskFailure, syncsDirectories } from "./Disk.ts"
 import { createIfAbsent, directoryMode } from "./filePermissions.ts"
 
@@ -39,7 +40,7 @@ export const claim = (folder: string, isOthers: (name: string) => boolean): Effe
       catch: (cause) => failureIn(folder, cause)
     }),
     (lock) => Effect.sync(() => lock.close())
-  )
+  ).pipe(Effect.andThen(refuseIf(holdSocket(folder), folder)))
 
 /** Keeps servers out until the scope closes, and writes nothing. Fails with `locked` while a server runs there. */
 export const claimToRead = (folder: string): Effect.Effect<void, StorageError, Scope.Scope> =>
@@ -59,14 +60,18 @@ export const claimToRead = (folder: string): Effect.Effect<void, StorageError, S
       catch: (cause) => failureIn(folder, cause)
     }),
     (lock) => Effect.sync(() => lock?.close())
-  )
+  ).pipe(Effect.andThen(refuseIf(isSocketHeld(folder), folder)))
+
+const inUse = (folder: string): StorageError =>
+  new StorageError({ kind: "locked", file: folder, reason: "another process uses this directory" })
+
+const refuseIf = <R>(isInUse: Effect.Effect<boolean, never, R>, folder: string): Effect.Effect<void, StorageError, R> =>
+  Effect.flatMap(isInUse, (found) => found ? Effect.fail(inUse(folder)) : Effect.void)
 
 const failureIn = (folder: string, cause: unknown): StorageError => {
   if (cause instanceof StorageError) return cause
   const busy = (cause as { errcode?: number }).errcode === 5
-  return busy
-    ? new StorageError({ kind: "locked", file: folder, reason: "another process uses this directory" })
-    : diskFailure(folder, "open", cause)
+  return busy ? inUse(folder) : diskFailure(folder, "open", cause)
 }
 
 /** A new folder is durable only when the folder that it is in has been synced. */
