@@ -37,8 +37,9 @@ export interface StateMachine<State, Command, Result, _Earlier extends States = 
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
   readonly migrate?: (oldState: any) => State
   /**
-   * Set it to `version` when you delete `previous`. Data of a lower version, such as an old backup, is then refused
-   * unless `previous` has that version. Without it, the machine reads all older data as its own.
+   * The lowest version whose data the machine reads as its own, without a migration. By default, a start refuses data
+   * that has never reached the program's oldest version, such as an old backup. Set it to `version` when you delete
+   * `previous`: a server then also refuses older data that a leader sends.
    */
   readonly oldestVersion?: number
 }

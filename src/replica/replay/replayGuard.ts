@@ -24,7 +24,7 @@ import { addMigrations } from "./migrationsFile.ts"
 import { isResultLine, OutcomeFiles } from "./OutcomeFiles.ts"
 import type { DigestLine, Outcome, ResultLine } from "./OutcomeFiles.ts"
 import { isSameResult, recordOf } from "./results.ts"
-import { checkStoredVersions, mayLackMigration } from "./storedVersions.ts"
+import { checkStoredVersions } from "./storedVersions.ts"
 
 const discardIntervalMs = 1000
 
@@ -135,8 +135,6 @@ export interface ReplayGuard<State> {
   readonly machine: HostedMachine<State>
   /** Must succeed before the machine applies an entry. */
   readonly verify: Effect.Effect<void, StorageError, Scope.Scope | Storage>
-  /** After `verify`: whether the log must outlast a clean close, so that a `previous` that returns can migrate it. */
-  readonly keepsLog: () => boolean
   /** Keeps deleting the outcomes that the replica's snapshots cover. */
   readonly discard: (replica: Pick<Readable<unknown, never, unknown>, "applied" | "status">) => Effect.Effect<never>
 }
@@ -148,7 +146,6 @@ export const replayGuard = <State, Command, A>(
   const hosted = hostedMachine(machine)
   const files = new OutcomeFiles(directory)
   let verified: Index = 0
-  let keepsLog = false
   const digest: OutlinedDigest<Hosted<State>> = {
     ...hostedDigest(machine),
     onHashed: ({ digest: whole, index, omitted, outline }) => {
@@ -173,12 +170,10 @@ export const replayGuard = <State, Command, A>(
         const oldest = codeOf(machine)[0]!
         if (stored < oldest) yield* Effect.logWarning(assumption(machine.name, oldest, stored))
         verified = index
-        keepsLog = mayLackMigration(machine, found)
       }
       yield* addMigrations(directory, Migrating(codeOf(machine)))
       yield* Effect.addFinalizer(() => Effect.sync(() => files.close()))
     }),
-    keepsLog: () => keepsLog,
     discard: (replica) =>
       Effect.forever(Effect.gen(function*() {
         const { snapshotIndex } = yield* Effect.delay(replica.status, discardIntervalMs)

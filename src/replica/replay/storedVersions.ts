@@ -7,7 +7,7 @@ import { StorageError } from "../../shell/Storage.ts"
 import type { Durable } from "../../shell/Storage.ts"
 import { decodeEntry } from "../machine/entries.ts"
 import { codeOf, oldestVersionOf, previousIsMissing, whyTooOld } from "../machine/lineage.ts"
-import { NeedsPrevious } from "../machine/Migrations.ts"
+import { IsTooOld, NeedsPrevious } from "../machine/Migrations.ts"
 import { readHeader } from "../machine/snapshots.ts"
 import type { AnyMachine } from "../machine/StateMachine.ts"
 import { readMigrations } from "./migrationsFile.ts"
@@ -24,10 +24,6 @@ const versionsIn = ({ log, snapshot }: Durable): ReadonlyArray<number> => {
   return versions
 }
 
-/** Whether the machine reads the data as its own, although it is older and `oldestVersion` does not accept it. */
-export const mayLackMigration = (machine: AnyMachine, found: Durable): boolean =>
-  oldestVersionOf(machine) === undefined && (versionsIn(found)[0] ?? machine.version) < codeOf(machine)[0]!
-
 /** Returns the version at which the data begins, or fails if `previous` is missing. It writes nothing. */
 export const checkStoredVersions = Effect.fnUntraced(function*(
   machine: AnyMachine,
@@ -43,11 +39,11 @@ export const checkStoredVersions = Effect.fnUntraced(function*(
   if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
   // This server has skipped a deployment, which may have had a migration.
   if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
-  if (mayLackMigration(machine, found)) {
-    yield* Effect.logWarning(
-      `version ${code[0]} of ${machine.name} reads data of version ${stored} without a migration. `
-        + "If the data needs one, stop this server, put previous and migrate back, and restore the backup again. "
-        + `Set oldestVersion to ${code[0]} to refuse such data, or to ${stored} to accept it`
+  // A restored server has no record of a deleted migration. Only a group that has moved is known to need none.
+  if (IsTooOld(code, oldestVersionOf(machine) ?? code[0]!, latest)) {
+    return yield* refusal(
+      `the data has version ${latest} of ${machine.name}, and this program has only version ${machine.version}. `
+        + `If the data needs a migration, give the machine previous and migrate. Otherwise set oldestVersion to ${stored}`
     )
   }
   return stored

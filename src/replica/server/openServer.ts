@@ -103,7 +103,7 @@ export const openServer = <State, Command, Result>(
       verify: guard.verify,
       gate: Effect.fnUntraced(function*(running) {
         yield* startTask(guard.discard(running), "deletion of old outcomes")
-        if (!guard.keepsLog()) yield* snapshotOnClose(machine, server.file.configuration, running)
+        yield* snapshotOnClose(machine, server.file.configuration, running)
         const versioned = yield* withVersions(machine, refusing(running), yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious
         return refusing(versioned)

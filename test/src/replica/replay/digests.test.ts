@@ -41,7 +41,7 @@ const forgetful = (machine: AnyMachine): AnyMachine => ({ ...machine, apply: (st
 
 it.each<[string, AnyMachine, ReadonlyArray<string>]>([
   ["in one version", v1, []],
-  ["in a higher version", { ...v1, version: 2, result: Schema.Int }, []],
+  ["in a higher version", { ...v1, version: 2, oldestVersion: 1, result: Schema.Int }, []],
   ["with a new field that the comparison left out", v2, [".booked", "program"]]
 ])("another state is refused %s, and the same state is not", async (_, machine, omitted) => {
   expect(await replay(machine, omitted)).toBe(3)

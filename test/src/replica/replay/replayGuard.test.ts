@@ -10,6 +10,8 @@ import { temporaryDirectory } from "../../../support/temporary.ts"
 const sum = { name: "sum", state: Schema.Int, command: Schema.Int, initial: 0 }
 const adding = (version, amount, more = {}) =>
   defineMachine({ ...sum, version, apply: (total, n) => [total + amount(n), amount(n)], ...more })
+/** A version without `previous` that reads the data of version 1. */
+const successor = (amount, more = {}) => adding(2, amount, { oldestVersion: 1, ...more })
 const [plain, limited, broken] = [(n) => n, (n) => n > 50 ? 0 : n, (n) => n.missing.field]
 const withDefault = Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0)))
 
@@ -20,15 +22,15 @@ const run = async (machine, data, commands = [], atEnd = () => {}) => {
   await atEnd(node)
   return await node.read((state) => state)
 }
-/** The directory that a crash right after the last reply leaves. */
+/** Fills `image` with what a crash right after the last reply leaves. */
+const crash = async (node, data, image) => {
+  await node.read(() => {})
+  // The running server may rename a temporary file at any moment, and a start deletes those that remain.
+  for (const name of filesIn(data)) if (!name.endsWith(".new")) copyFileSync(join(data, name), join(image, name))
+}
 const crashed = async (machine, data, commands) => {
   const image = temporaryDirectory()
-  const crash = async (node) => {
-    await node.read(() => {})
-    // The running server may rename a temporary file at any moment, and a start deletes those that remain.
-    for (const name of filesIn(data)) if (!name.endsWith(".new")) copyFileSync(join(data, name), join(image, name))
-  }
-  await run(machine, data, commands, crash)
+  await run(machine, data, commands, (node) => crash(node, data, image))
   return image
 }
 const written = (machine, ...commands) => crashed(machine, temporaryDirectory(), commands)
@@ -43,10 +45,10 @@ const contents = (data) =>
 const compacted = (node) => until("the snapshot after the migration", node.canDeletePrevious)
 
 test.each([
-  ["a new limit", adding(1, plain), adding(2, limited), 70],
+  ["a new limit", adding(1, plain), successor(limited), 70],
   ["a new limit in the same version", adding(1, plain), adding(1, limited), 70],
-  ["a fixed bug", adding(1, broken), adding(2, plain), 0],
-  ["another result", adding(1, plain), adding(2, plain, { apply: (total, n) => [total + n, 1] }), 70],
+  ["a fixed bug", adding(1, broken), successor(plain), 0],
+  ["another result", adding(1, plain), successor(plain, { apply: (total, n) => [total + n, 1] }), 70],
   ["a changed previous", adding(1, plain), adding(2, plain, { previous: adding(1, limited) }), 70]
 ])("%s stops the start and the backup, and the data stays", async (_, old, changed, total) => {
   const data = await written(old, 70)
@@ -61,7 +63,7 @@ test.each([
 test("a clean close leaves no entry for a changed rule to rewrite", async () => {
   const data = temporaryDirectory()
   await run(adding(1, plain), data, [70])
-  expect(await run(adding(2, limited), data, [5])).toBe(75)
+  expect(await run(successor(limited), data, [5])).toBe(75)
 })
 
 test("close ends if the state cannot be encoded, and the log keeps its entries", async () => {
@@ -83,14 +85,25 @@ test("a directory of Lockstep 0.3.0 opens whole, and gets results in place of it
 test("a higher version without previous says what it assumes", async () => {
   const [data, lines] = [await written(adding(1, plain), 70), []]
   const logger = Logger.make(({ message }) => lines.push(String(message)))
-  await Effect.runPromise(Effect.provide(Effect.scoped(open(adding(2, plain), { data })), Logger.layer([logger])))
+  await Effect.runPromise(Effect.provide(Effect.scoped(open(successor(plain), { data })), Logger.layer([logger])))
   expect(lines).toContainEqual(expect.stringContaining("assumes that its apply gives the states of version 1"))
+})
+
+test("a group that has moved to version 2 only in its log starts without oldestVersion", async () => {
+  const [data, image] = [await written(adding(1, plain), 70), temporaryDirectory()]
+  const apply = (total, n, { version }) => [total + n, version > 1 || n]
+  await run(successor(plain, { apply }), data, [], async (node) => {
+    await until("version 2", () => node.submit(0))
+    await crash(node, data, image)
+  })
+  await expect(run(adding(2, plain, { apply, oldestVersion: 2 }), image)).rejects.toThrow("still needs version 1")
+  expect(await run(adding(2, plain, { apply }), image)).toBe(70)
 })
 
 test("a log without outcomes gets them at its next replay", async () => {
   const data = await written(adding(1, plain), 70)
   for (const file of globSync(`${data}/outcomes-*`)) rmSync(file)
-  await expect(run(adding(2, limited), await crashed(adding(1, plain), data, []))).rejects.toThrow("another outcome")
+  await expect(run(successor(limited), await crashed(adding(1, plain), data, []))).rejects.toThrow("another outcome")
 })
 
 test("a version without previous may add fields, and change a rule by context.version", async () => {
@@ -98,6 +111,7 @@ test("a version without previous may add fields, and change a rule by context.ve
     defineMachine({
       ...sum,
       version,
+      oldestVersion: 1,
       state: Schema.Array(Schema.Struct({ n: Schema.Int, ...fields })),
       initial: [],
       apply: (items, n, context) => [[...items, item(n, context)], item(n, context)]
@@ -126,7 +140,7 @@ test("a renamed field is refused by its name, and a migration renames it and mak
     apply
   })
   const data = await written(previous, 7)
-  const next = { ...sum, version: 2, apply: (state) => [state, null] }
+  const next = { ...sum, version: 2, oldestVersion: 1, apply: (state) => [state, null] }
   await expect(run(defineMachine({ ...next, state: Schema.Struct({ all: withDefault }), initial: { all: 0 } }), data))
     .rejects.toThrow(/state\.old: the Schema has no such field; to add, rename, convert or drop a field/)
   const migrating = defineMachine({
@@ -153,7 +167,7 @@ test("previous must reach back to the group's version, so that a skipped deploym
   const data = await written(adding(1, plain), 5)
   const third = adding(3, plain, { previous: adding(2, plain) })
   await expect(run(third, data)).rejects.toThrow("still needs version 1")
-  const second = adding(2, plain, { apply: (total, n, { version }) => [total + n, version > 1 || n] })
+  const second = successor(plain, { apply: (total, n, { version }) => [total + n, version > 1 || n] })
   await run(second, data, [], (node) => until("version 2", () => node.submit(0)))
   expect(await run({ ...third, previous: second }, data)).toBe(5)
 })

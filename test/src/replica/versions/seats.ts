@@ -19,6 +19,7 @@ export const v1 = defineMachine({
 export const v2 = defineMachine({
   name: "seats",
   version: 2,
+  oldestVersion: 1,
   state: Schema.Struct({ seats: Seats, booked: Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(0))) }),
   command: Schema.Union([
     Schema.Struct({ ...Book.fields, guest: Schema.optionalKey(Schema.String) }),
