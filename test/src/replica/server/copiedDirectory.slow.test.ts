@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs"
 import { Server } from "node:net"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
-import { Site } from "../../replica/server/Site.ts"
+import { Site } from "./Site.ts"
 
 const urlOf = (path) => JSON.stringify(new URL(path, import.meta.url).href)
 
