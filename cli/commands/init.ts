@@ -43,7 +43,8 @@ const data = Flag.String("data").pipe(
 
 const initDirectory = Effect.fnUntraced(function*(directory: string, json: boolean) {
   if (directory === "") return yield* badInput("--data: expected a directory")
-  if (!(yield* prepareDirectory(directory))) return yield* badInput(`${directory}: already has data, and was not changed`)
+  if (!(yield* prepareDirectory(directory)))
+    return yield* badInput(`${directory}: already has data, and was not changed`)
   yield* result(json, { data: directory }, `Initialized ${directory}.`)
 })
 

@@ -14,7 +14,10 @@ import { temporaryDirectory } from "../support/temporary.ts"
 
 const sharded = { groups: { 1: ["s1"] } }
 const data = "lockstep-data/s1"
-const unprepared = { status: 2, stderr: expect.stringMatching(/has no data, and is not initialized.*init --data \S+\n$/) }
+const unprepared = {
+  status: 2,
+  stderr: expect.stringMatching(/has no data, and is not initialized.*init --data \S+\n$/)
+}
 
 const project = () => {
   const cwd = temporaryDirectory()
@@ -73,7 +76,10 @@ describe.each([["without", {}], ["with", sharded]])("%s shards", (_, fields) => 
     fs.renameSync(at("away"), at("lockstep-data"))
     // Earlier releases wrote no such file.
     fs.rmSync(at(`${data}/initialized`))
-    expect(run(`init --data ${data}`)).toMatchObject({ status: 2, stderr: `${data}: already has data, and was not changed\n` })
+    expect(run(`init --data ${data}`)).toMatchObject({
+      status: 2,
+      stderr: `${data}: already has data, and was not changed\n`
+    })
     await expectKey()
   })
 

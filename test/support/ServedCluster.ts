@@ -60,9 +60,7 @@ export class ServedCluster {
     this.ports = Object.fromEntries(
       this.ids.map((id, n) => [id, { peers: at(3 * n), clients: at(3 * n + 1), http: at(3 * n + 2) }])
     )
-    this.processes = this.ids.map((id) =>
-      new ServedProcess(id, `${this.folderOf(id)}.json`, this.folderOf(id))
-    )
+    this.processes = this.ids.map((id) => new ServedProcess(id, `${this.folderOf(id)}.json`, this.folderOf(id)))
   }
 
   /** Of its data. */
@@ -85,7 +83,10 @@ export class ServedCluster {
   async join(id: string): Promise<ServerProcess> {
     const [peers, clients, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, string, string]
     this.ports[id] = { peers, clients, http }
-    const joining = new ServedProcess(id, `${this.folderOf("s1")}.json`, this.folderOf(id), ["--join", ...this.placeOf(id)])
+    const joining = new ServedProcess(id, `${this.folderOf("s1")}.json`, this.folderOf(id), [
+      "--join",
+      ...this.placeOf(id)
+    ])
     this.processes.push(joining)
     joining.start()
     return joining
