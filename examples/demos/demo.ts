@@ -12,7 +12,7 @@ import type { Status } from "../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"
 import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
-import { initialize } from "../../src/shell/initializedMark.ts"
+import { initialize } from "../../src/shell/identity/initializedMark.ts"
 
 const ids = ["s1", "s2", "s3"]
 const start = performance.now()

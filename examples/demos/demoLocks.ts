@@ -10,7 +10,7 @@ import { join } from "node:path"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { pausedHolder } from "./PausedHolder.ts"
 import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
-import { initialize } from "../../src/shell/initializedMark.ts"
+import { initialize } from "../../src/shell/identity/initializedMark.ts"
 
 const start = performance.now()
 const tell = (who: string, what: string) =>

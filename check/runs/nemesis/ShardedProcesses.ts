@@ -5,7 +5,7 @@ import { join } from "node:path"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { freePorts } from "../../tools/support/freePorts.ts"
-import { initialize } from "../../../src/shell/initializedMark.ts"
+import { initialize } from "../../../src/shell/identity/initializedMark.ts"
 import { ShardAdmin } from "./ShardAdmin.ts"
 import { lockstep, processes, ServerProcess } from "./Processes.ts"
 

@@ -5,11 +5,11 @@
  */
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { identityFile } from "./identity/IdentityFile.ts"
-import { makeFolder } from "./storage/Claim.ts"
-import { createIfAbsent } from "./storage/filePermissions.ts"
-import { isStorageFile } from "./storage/readStopped.ts"
-import { restoreMark } from "./storage/restoreMark.ts"
+import { identityFile } from "./IdentityFile.ts"
+import { makeFolder } from "../storage/Claim.ts"
+import { createIfAbsent } from "../storage/filePermissions.ts"
+import { isStorageFile } from "../storage/readStopped.ts"
+import { restoreMark } from "../storage/restoreMark.ts"
 
 export const initializedMark = "initialized"
 
