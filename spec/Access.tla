@@ -21,6 +21,11 @@ obstacleTo(shard, keys) ==
   ELSE IF \E key \in keys : isReserved(key) THEN {[status |-> "RESERVED"]}
   ELSE IF blockerOf(shard.ledger, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
 
+\* A clear names no key and deletes them all, so every intent blocks it. It also waits for the shard's conversion, because
+\* the locks and commit records of the lock protocol are keys.
+obstacleToClear(shard, operation) ==
+  IF operation.op = "clear" /\ (isConverted(shard) => anyBlocker(shard.ledger) # {}) THEN {[status |-> "LOCKED"]} ELSE {}
+
 \* Whether one of these keys has expired by this clock reading. Only a log entry may then remove it.
 isDoubtful(kv, reading, keys) == \E key \in keys : key \in DOMAIN kv.ends /\ kv.ends[key] < reading
 

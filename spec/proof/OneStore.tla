@@ -41,11 +41,12 @@ Passed(A, shard, reading) ==
   IN WithCells([A EXCEPT !.time[shard] = time], LAMBDA s, k :
        IF s = shard /\ IsOverdue(A.map[s, k].end, time) /\ ~ IsLocked(A, s, k) THEN NoCell ELSE A.map[s, k])
 
-\* 2. A plain command takes effect.
+\* 2. A plain command takes effect. A clear deletes all keys of its shard.
 Executed(A, shard, op) ==
   LET succeeds == Succeeds(op, LAMBDA k : A.map[shard, k])
   IN WithCells(A, LAMBDA s, k :
-       IF s = shard /\ k \in keysOf(op) /\ succeeds THEN Changed(op, k, A.map[s, k], A.time[s]) ELSE A.map[s, k])
+       IF s = shard /\ op.op = "clear" THEN NoCell
+       ELSE IF s = shard /\ k \in keysOf(op) /\ succeeds THEN Changed(op, k, A.map[s, k], A.time[s]) ELSE A.map[s, k])
 
 \* 3. A transaction commits, and writes its values in all its shards at once.
 Committed(A, x) ==
@@ -93,6 +94,7 @@ MapIsAhead(A) ==
 
 (* A read of several shards. Each write raises the count of its key. A key  *)
 (* with the count that the reader saw is therefore as it was, or has expired. *)
+(* A key that a clear has deleted counts as expired.                          *)
 
 Count(A, s, k) == CountOf(A.stores[s].ledger, k)
 WasRead(A, s, k) == A.reader.got[s] /\ k \in ReadKeys(s)

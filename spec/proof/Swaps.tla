@@ -4,8 +4,8 @@
 (* The proof does not read `executeAt`. It assumes that an operation treats  *)
 (* each of its keys separately, and leaves all other keys alone. A key's     *)
 (* value and expiry time together are its cell. The tests evaluate each      *)
-(* formula of this module with the real functions. A clear, which deletes    *)
-(* keys that it does not name, is refused before it reaches a shard's log.   *)
+(* formula of this module with the real functions. A clear is the exception: *)
+(* it names no key, and leaves no cell.                                      *)
 EXTENDS Map
 
 \* The two sources have different forms of tables. The translator supplies these views of them.
@@ -45,7 +45,9 @@ IsExecuted(kv, time, op, done) ==
   IN /\ Responds(op, LAMBDA k : CellIn(kv, k), done.response)
      /\ \A k \in Key : IsWellFormed(CellIn(kv, k)) =>
           /\ IsWellFormed(CellIn(done, k))
-          /\ CellIn(done, k) = IF writes /\ k \in keysOf(op) THEN Changed(op, k, CellIn(kv, k), time) ELSE CellIn(kv, k)
+          /\ CellIn(done, k) = IF op.op = "clear" THEN NoCell
+                               ELSE IF writes /\ k \in keysOf(op) THEN Changed(op, k, CellIn(kv, k), time)
+                               ELSE CellIn(kv, k)
 
 (* Trusted: Commit's swap has the effect of the whole swap, if that has been accepted. *)
 

@@ -66,7 +66,7 @@ const make = Effect.fnUntraced(function*(
   const execute: Gateway["Service"]["execute"] = (operation, patience = usual) =>
     Effect.suspend((): Effect.Effect<Response, Refusal> => {
       const deadline = now(clock) + patience + transferTime(operation)
-      const shard = shardOfAll(keysOf(operation), servers)
+      const shard = operation.op === "clear" ? operation.shard : shardOfAll(keysOf(operation), servers)
       return shard === null ? several.swap(operation as Swap, deadline) : executeAt(shard, operation, deadline)
     })
 

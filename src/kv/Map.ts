@@ -27,9 +27,11 @@ export interface Remove {
   readonly keys: ReadonlyArray<string>
 }
 
-/** Deletes all keys. A sharded cluster refuses it. */
+/** Deletes all keys of the store, or of one shard. */
 export interface Clear {
   readonly op: "clear"
+  /** In a sharded cluster, the shard to which a client routes it. Other operations are routed by their keys. */
+  readonly shard?: number
 }
 
 /** Of one key: it has this value, or gets it. */

@@ -18,7 +18,7 @@ import type { Swap } from "../kv/Map.ts"
 import type { KV, Request } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Demand, Demands, Footprint } from "../raft/Machine.ts"
-import { obstacleTo } from "./Access.ts"
+import { obstacleTo, obstacleToClear } from "./Access.ts"
 import type { GroupId, Shard } from "./Configs.ts"
 import { hasArrived, serves } from "./Group.ts"
 import type { Change, Content, Group } from "./Group.ts"
@@ -81,9 +81,9 @@ const growth = (before: Group, after: Group): Footprint => {
 const storeFor = (g: Group, i: GroupId, shard: Shard, request: Request): KV | undefined => {
   if (!serves(g, i, shard)) return undefined
   const content = Table.get(g.shards, shard)!
-  return request.type === "open" || obstacleTo(content, keysOf(request.operation)) === undefined
-    ? content.kv
-    : undefined
+  if (request.type === "open") return content.kv
+  const obstacle = obstacleTo(content, keysOf(request.operation)) ?? obstacleToClear(content, request.operation)
+  return obstacle === undefined ? content.kv : undefined
 }
 
 /** The maximum encoding overhead of a key and its value or TTL. */

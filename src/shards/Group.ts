@@ -9,7 +9,7 @@ import { withEnds, withRestore } from "../kv/expiringKeys.ts"
 import { Advance, applyAdvanced, deadline, InitKV, storeMachine } from "../kv/Sessions.ts"
 import type { KV, Reply, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
-import { obstacleTo } from "./Access.ts"
+import { obstacleTo, obstacleToClear } from "./Access.ts"
 import type { Obstacle } from "./Access.ts"
 import { holderOf, InitConfig, shardsOf } from "./Configs.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
@@ -144,9 +144,10 @@ export const Serve = (g: Group, i: GroupId, entry: ShardRequest): Done<ShardRepl
   if (content === undefined || !serves(g, i, entry.shard)) return Done(g, [{ status: "WRONG_GROUP" }])
   const { request } = entry
   // Session 0 never exists: its commands touch no key, and only advance log time.
-  const keys = request.type === "command" && request.session > 0 ? keysOf(request.operation) : []
+  const touchesKeys = request.type === "command" && request.session > 0
+  const keys = touchesKeys ? keysOf(request.operation) : []
   // Txn.Locked: a blocked command leaves no trace either, so it can take effect later.
-  const obstacle = obstacleTo(content, keys)
+  const obstacle = obstacleTo(content, keys) ?? (touchesKeys ? obstacleToClear(content, request.operation) : undefined)
   if (obstacle !== undefined) return Done(g, [obstacle])
   const advanced = Advance(content.kv, entry.time)
   const { kv, reply } = applyAdvanced(storeMachine, advanced, content.opened + 1, entry)

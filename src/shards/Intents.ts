@@ -68,7 +68,14 @@ export const blockerOf = (ledger: Ledger, keys: ReadonlyArray<string>): Blocker 
   return undefined
 }
 
-/** Txn.Version: every write to a key raises the version of its bucket. */
+/** One of the transactions that have an intent. */
+export const anyBlocker = (ledger: Ledger): Blocker | undefined => {
+  const ids = Table.entries(ledger.intents).map(([id]) => id)
+  for (const id of ids) return { id, timeoutMs: Table.get(ledger.intents, id)!.timeoutMs }
+  return undefined
+}
+
+/** Txn.Version: every write to a key raises the version of its bucket. A clear raises none: it acts like an expiry. */
 export const withWrites = (ledger: Ledger, keys: ReadonlyArray<string>): Ledger => {
   let { versions } = ledger
   for (const bucket of new Set(keys.map(bucketOf))) {

@@ -65,9 +65,11 @@ export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRe
   switch (request.type) {
     case "serve": {
       const { request: asked, shard } = request
-      const [old, now] = [Table.get(before.shards, shard)!.kv, Table.get(after.shards, shard)!.kv]
-      const delta = grown(old.data, now.data, touched(old, now, asked))
+      const [old, now] = [Table.get(before.shards, shard)!, Table.get(after.shards, shard)!]
       const sizeKey = sizeKeyOf(after, shard)
+      // A clear names none of the keys that it deletes, and leaves an empty store.
+      if (now.kv.data.size === 0) return resized(before, sizeKey, intentGrowth(InitShard, now))
+      const delta = grown(old.kv.data, now.kv.data, touched(old.kv, now.kv, asked))
       return delta === 0 ? before : resized(before, sizeKey, (Table.get(before.sizes, sizeKey) ?? 0) + delta)
     }
     case "transact": {

@@ -22,7 +22,7 @@ export const topics: ReadonlyArray<Topic> = [
         "`cas`, compare-and-set, writes a new value only if the key has the expected one. Null stands for an absent key, so `cas` can also create or delete a key.",
       "KV.Delete": "`delete` removes the key, and reports whether the key was there.",
       "KV.Remove": "`remove` deletes several keys at one moment, and reports how many of them were there.",
-      "KV.Clear": "`clear` deletes all keys at one moment. Sessions and the epoch stay. A sharded cluster refuses it.",
+      "KV.Clear": "`clear` deletes all keys of a store or a shard at one moment. Sessions and the epoch stay.",
       "KV.Swap":
         "`swap` is a compare-and-set of several keys. If all comparisons succeed, it makes all its writes at one moment, and otherwise none."
     }

@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from "node:util"
 import { partsOf } from "../../../src/client/CrossShard.ts"
-import { livesOf, valueOf } from "../../../src/kv/Map.ts"
-import type { Swap } from "../../../src/kv/Map.ts"
+import { livesOf, untilOf, valueOf } from "../../../src/kv/Map.ts"
+import type { Operation, Swap } from "../../../src/kv/Map.ts"
 import { withEnds } from "../../../src/kv/expiringKeys.ts"
 import { Advance, deadline } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -229,6 +229,13 @@ const isTurnOf = ({ follows }: Bounds, { calls, machines }: World, c: string): b
   return earlier === undefined || (calls[earlier] !== null && machines[earlier]?.outcome !== "pending")
 }
 
+/** A swap that only deletes all keys of its shard is sent as a clear, which must then have the effect of that swap. */
+const commandFor = (bounds: Bounds, swap: Swap, s: Shard): Operation =>
+  swap.from.length + livesOf(swap).length + untilOf(swap).length === 0
+    && isDeepStrictEqual(setOf(swap.to), setOf(keysIn(bounds, s).map((key) => [key, null])))
+    ? { op: "clear" }
+    : swap
+
 const Call: Action<string> = (bounds, w, c) =>
   w.calls[c] !== null || !isTurnOf(bounds, w, c) ? [] : bounds.operations[c]!.flatMap((swap) => {
     const participants = [...partsIn(bounds, swap).keys()]
@@ -236,10 +243,10 @@ const Call: Action<string> = (bounds, w, c) =>
     const slot = slotOfClient(bounds, c)
     const called = { ...w, calls: { ...w.calls, [c]: swap } }
     if (participants.length > 0) return [withMachine(called, c, Begin(transactionId(home, slot), participants))]
-    const request = { type: "command", ...slot, first: slot.seq, operation: swap } as const
+    const request = { type: "command", ...slot, first: slot.seq, operation: commandFor(bounds, swap, home) } as const
     const { group, says: [reply] } = Serve(groupOf(bounds, w), 1, { shard: home, time: 0, request })
     if (reply?.status !== "OK") return []
-    const results = { ...w.results, [c]: reply.response === true ? "yes" : "no" } as const
+    const results = { ...w.results, [c]: reply.response === false ? "no" : "yes" } as const
     return [{ ...withStore(called, home, Table.get(group.shards, home)!), results }]
   })
 

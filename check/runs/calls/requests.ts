@@ -60,5 +60,6 @@ export const requestFor = (draw: Draw, kv: KV, sessions: ReadonlyArray<SessionId
     return { type: "open", timeout: draw.of([2, 5, 12, 60_000]) }
   }
   const slot = slotFor(draw, kv, sessions)
-  return { type: "command", ...slot, first: slot.seq - draw.below(2), operation: operationFor(draw, kv) }
+  const operation = draw.percent(4) ? { op: "clear" } as const : operationFor(draw, kv)
+  return { type: "command", ...slot, first: slot.seq - draw.below(2), operation }
 }

@@ -34,11 +34,7 @@ export const runStore = (caller: Caller, draw: Draw): void => {
   let kv = Sessions.InitKV
   for (let index = 1; index <= 60; index++) {
     if (draw.percent(4)) kv = rules.BeginEpoch(kv, index, draw.of([anyEpoch(draw), rules.epochAt(timeFor(draw, kv))]))
-    const drawn = requestFor(draw, kv, Table.keys(kv.sessions))
-    // Only a store without shards gets a clear.
-    const request = drawn.type === "command" && draw.percent(4)
-      ? { ...drawn, operation: { op: "clear" } as const }
-      : drawn
+    const request = requestFor(draw, kv, Table.keys(kv.sessions))
     if (request.type === "command" && draw.percent(20)) {
       rules.Execute(kv, request)
       rules.Reading(kv, draw.below(1000))

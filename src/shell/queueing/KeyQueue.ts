@@ -81,9 +81,17 @@ const wake = (ticket: Ticket): void => {
   ticket.wake = undefined
 }
 
-/** Versions count the writes to a hash bucket, so a lane is a bucket: a reservation keeps the versions of its keys. */
-const lanesOf = (shard: Shard, keys: ReadonlyArray<string>): ReadonlySet<number> =>
-  new Set(keys.map((key) => shard * 2 ** 16 + bucketOf(key)))
+/** Every result of `bucketOf`. */
+const allBuckets = Array.from({ length: 4096 }, (_, bucket) => bucket)
+
+/**
+ * Versions count the writes to a hash bucket, so a lane is a bucket: a reservation keeps the versions of its keys. A
+ * clear stands in all lanes of its shard, so later transactions cannot starve it.
+ */
+const lanesOf = (shard: Shard, operation: Operation): ReadonlySet<number> => {
+  const buckets = operation.op === "clear" ? allBuckets : keysOf(operation).map(bucketOf)
+  return new Set(buckets.map((bucket) => shard * 2 ** 16 + bucket))
+}
 
 const kindOf = (request: KeyRequest): Kind => {
   const operation = operationOf(request)
@@ -158,7 +166,7 @@ export class KeyQueue {
   #isContended(shard: Shard, operation: Operation): boolean {
     // A `get` disturbs no reservation.
     if (operation.op === "get") return false
-    return lanesOf(shard, keysOf(operation)).values().some((lane) => this.#lanes.isBusy(lane))
+    return lanesOf(shard, operation).values().some((lane) => this.#lanes.isBusy(lane))
   }
 
   #proposeNow<R>(
@@ -209,7 +217,7 @@ export class KeyQueue {
     const name = nameOf(shard, request)
     const known = this.#tickets.get(name)
     if (known !== undefined) return known
-    const ticket = { kind: kindOf(request), lanes: lanesOf(shard, keysOf(operationOf(request))), expiresAt: 0 }
+    const ticket = { kind: kindOf(request), lanes: lanesOf(shard, operationOf(request)), expiresAt: 0 }
     this.#tickets.set(name, ticket)
     this.#lanes.join(ticket)
     return ticket

@@ -11,6 +11,7 @@ import type { Operation, Said } from "../../kv/Map.ts"
 import { alone, type Command, ok, releases, seen, shardOfKeys, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { onKeys } from "./defineKeyCommand.ts"
+import { deleteInShards } from "./deleteInShards.ts"
 import { byteRange, parseOffset } from "./offsets.ts"
 import type { Job } from "./OptimisticCommands.ts"
 import type { View } from "./TransactionView.ts"
@@ -81,9 +82,6 @@ const set = ([, key, value, ...words]: ReadonlyArray<Bytes>, view: View): RespVa
 const setting = (words: ReadonlyArray<Bytes>): Job =>
   ({ keys: [words[1]!], weight: words[2]!.length, run: (view) => set(words, view) })
 
-/** The shards on which one command has a delete in flight. */
-const shardsAtOnce = 256
-
 /** Deletes the keys of each shard with one operation, which reads no value and so cannot conflict. */
 const remove: Command["run"] = ([, ...keys], _, { commandTimeout, front, gateway }) => {
   const parts = [...Map.groupBy(keys, (key) => shardOfKeys([key], front)).values()]
@@ -91,13 +89,10 @@ const remove: Command["run"] = ([, ...keys], _, { commandTimeout, front, gateway
   const timeoutMs = commandTimeout + extraTimeoutMs(keys.length)
   const removePart = (part: ReadonlyArray<Bytes>) =>
     gateway.execute(part.length === 1 ? { op: "delete", key: part[0]! } : { op: "remove", keys: part }, timeoutMs)
-  const counted = Effect.map(
-    Effect.forEach(parts, removePart, { concurrency: shardsAtOnce }),
+  return alone(Effect.map(
+    deleteInShards(parts, removePart),
     (counts) => integer(counts.reduce<number>((sum, count) => sum + Number(count), 0))
-  )
-  // The refusal of one shard says nothing of the others.
-  return alone(parts.length === 1 ? counted : Effect.mapError(counted, ({ message }): Refusal =>
-    ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` })))
+  ))
 }
 
 /** Deletes a key; whether it was there. */

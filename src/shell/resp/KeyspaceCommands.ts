@@ -5,9 +5,10 @@ import type { Refusal } from "../../client/Gateway.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
 import { asNotDone } from "../../client/ServerReads.ts"
 import { patiently } from "../../client/Servers.ts"
-import type { Data } from "../../kv/Map.ts"
+import type { Clear, Data } from "../../kv/Map.ts"
 import * as Table from "../../kv/Table.ts"
 import { alone, type Command, type Later, ok, type Surroundings, syntaxError } from "./Command.ts"
+import { deleteInShards } from "./deleteInShards.ts"
 import { fits } from "./glob.ts"
 import { eachPart, randomSharded, scanSharded, sizeSharded } from "./ShardedKeyspace.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
@@ -90,41 +91,6 @@ const scanOptions = (words: ReadonlyArray<Bytes>): ScanOptions | RespValue => {
 const scanReply = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOptions): RespValue =>
   array([bulk(`${next}`), array(keys.filter(isWanted).map(bulk))])
 
-/** The maximum number of keys that one operation deletes, and their maximum size in bytes. */
-const maxDeleteBatch = { keys: 10_000, bytes: 2 ** 20 }
-
-/** What a key adds to an operation, beside its own bytes. */
-const bytesPerKey = 16
-
-/** Splits the keys into batches of at most `maxBytes`. */
-const batchesOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<ReadonlyArray<Bytes>> => {
-  const batches: Array<Array<Bytes>> = []
-  let bytes = Infinity
-  for (const key of keys) {
-    bytes += key.length + bytesPerKey
-    if (bytes > maxBytes || batches.at(-1)!.length === maxDeleteBatch.keys) {
-      batches.push([])
-      bytes = key.length + bytesPerKey
-    }
-    batches.at(-1)!.push(key)
-  }
-  return batches
-}
-
-/** Lists the keys of each shard in pages, and deletes each page. */
-const flushSharded = (server: Surroundings): Effect.Effect<void, Refusal> => {
-  const maxBytes = Math.min(maxDeleteBatch.bytes, server.limits.value)
-  const removeAll = (page: ReadonlyArray<Bytes>): Effect.Effect<void, Refusal> =>
-    Effect.forEach(batchesOf(page, maxBytes), (keys) => server.gateway.execute({ op: "remove", keys }), {
-      discard: true
-    })
-  // When one batch fails, earlier batches may already be deleted.
-  return Effect.mapError(eachPart(server, removeAll), ({ message }): Refusal => ({
-    _tag: "OutcomeUnknown",
-    message: `some of the keys may be deleted: ${message}`
-  }))
-}
-
 /** The lowest role that may delete all keys. */
 export const flushRole = "administrator"
 
@@ -138,10 +104,11 @@ const flush = (summary: string): Command => ({
   example: [],
   run: ([, mode = "SYNC", ...more], _, server) => {
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
-    const flushed: Effect.Effect<unknown, Refusal> = server.front.shards === undefined
-      ? server.gateway.execute({ op: "clear" })
-      : flushSharded(server)
-    return alone(Effect.as(flushed, ok))
+    const { shards } = server.front
+    const clears: ReadonlyArray<Clear> = shards === undefined
+      ? [{ op: "clear" }]
+      : Array.from({ length: shards }, (_, n) => ({ op: "clear", shard: n + 1 }))
+    return alone(Effect.as(deleteInShards(clears, (clear) => server.gateway.execute(clear)), ok))
   }
 })
 
@@ -167,8 +134,7 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
       onKeyspace(server, ({ data }) => matchingKeys(data, pattern!), () => {
         const isWanted = fits(pattern!)
         const found: Array<RespValue> = []
-        const take = (keys: ReadonlyArray<Bytes>) =>
-          Effect.sync(() => void found.push(...keys.filter(isWanted).map(bulk)))
+        const take = (keys: ReadonlyArray<Bytes>): void => void found.push(...keys.filter(isWanted).map(bulk))
         return Effect.as(eachPart(server, take), array(found))
       })
   },

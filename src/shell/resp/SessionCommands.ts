@@ -10,7 +10,7 @@
  *                                         cas <key> <to> [<from>]  -> 1: swapped, 0. Without `from`: from absent
  *                                         swap <what>...           -> 1: swapped, 0 (`src/client/swapArguments.ts`)
  *                                         remove <key>...          -> how many of the keys were there, as a string
- *                                         clear                    -> OK; only without shards, and for a caller that may flush
+ *                                         clear [<shard>]          -> OK; only for a caller that may flush
  *     LOCKSTEP.READ <mode> <key> ...                               -> the value, or null, without an entry of the log; of several
  *                                                                     keys a list, as they are at one moment
  *     LOCKSTEP.READ ends <key> ...                                 -> the same with times (`lastingText` of src/kv/expiringKeys.ts)
@@ -65,7 +65,8 @@ const positive = (word: Bytes): number | undefined => {
 /** `undefined`: no such operation, or of a wrong number of words. */
 const operationOf = ([name, key, ...rest]: ReadonlyArray<Bytes>): Operation | undefined => {
   const op = name!.toLowerCase()
-  if (key === undefined) return op === "clear" ? { op } : undefined
+  if (op === "clear") return rest.length === 0 ? { op } : undefined
+  if (key === undefined) return undefined
   if (op === "remove") return { op, keys: [key, ...rest] }
   if (op === "swap") return swapIn([key, ...rest])
   const [value, from] = rest
@@ -182,6 +183,15 @@ const open = (timeout: number, word: Bytes | undefined, server: Surroundings): R
   shardProblem(word, server, "say with which one the session is to be")
     ?? ask({ type: "open", timeout }, server, word === undefined ? undefined : Number(word))
 
+/** A clear has no key to route it by, so `word` names its shard. */
+const clear = (request: Request, word: Bytes | undefined, client: Client, server: Surroundings): RespValue | Later => {
+  // A server forwards the FLUSHDB of a client whose role it has checked.
+  const denied = client.isServer ? undefined : denial(client.role, flushRole, "clear")
+  if (denied !== undefined) return error(`NOPERM ${denied}`)
+  return shardProblem(word, server, "say which one to clear")
+    ?? ask(request, server, word === undefined ? undefined : Number(word), client)
+}
+
 export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.OPEN": {
     arity: -2,
@@ -213,15 +223,14 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       if (first > seq) return error("ERR first is more than seq")
       const operation = operationOf(words.slice(3))
       if (operation === undefined) return syntaxError
-      // A server forwards the FLUSHDB of a client whose role it has checked.
-      const denied = operation.op === "clear" && !client.isServer ? denial(client.role, flushRole, "clear") : undefined
-      if (denied !== undefined) return error(`NOPERM ${denied}`)
+      const command = { type: "command", session, seq, first, operation } as const
+      if (operation.op === "clear") return clear(command, words[4], client, server)
       const keys = keysOf(operation)
       const problem = keys.some((key) => key.length > server.limits.key) ? exceeded.key(server.limits) : numberProblem(operation)
       if (problem !== undefined) return error(problem)
       const shard = shardOfKeys(keys, server.front)
       if (shard === null) return severalShards("changed")
-      return ask({ type: "command", session, seq, first, operation }, server, shard, client)
+      return ask(command, server, shard, client)
     }
   },
 

@@ -71,14 +71,14 @@ export const scanSharded = Effect.fnUntraced(
 )
 
 /** Iterates over all keys, page by page. */
-export const eachPart = Effect.fnUntraced(function*<E>(
+export const eachPart = Effect.fnUntraced(function*(
   server: Surroundings,
-  use: (keys: ReadonlyArray<Bytes>) => Effect.Effect<unknown, E>
-): Effect.fn.Return<void, E | Refusal> {
+  use: (keys: ReadonlyArray<Bytes>) => void
+): Effect.fn.Return<void, Refusal> {
   for (let shard = 1; shard <= server.front.shards!; shard++) {
     for (let from: number | null = 0; from !== null;) {
       const part: Part = yield* partOf(server, shard, from, pageSize)
-      yield* use(part.keys)
+      use(part.keys)
       from = part.next
     }
   }

@@ -27,7 +27,7 @@ import type { Coordinator } from "../../shards/Coordinator.ts"
 import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../shards/Machine.ts"
-import { isScanName } from "../../shards/KeyListing.ts"
+import { isScanName, partName } from "../../shards/KeyListing.ts"
 import { firstHoldMs } from "../../shards/Ledger.ts"
 import { isReserved } from "../../shards/LegacyLocks.ts"
 import { Budget } from "../Budget.ts"
@@ -144,12 +144,6 @@ const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
  */
 const refusedAsReserved: Effect.Effect<Answer<never>> = Effect.succeed({ type: "refused", reason: isConverted })
 
-/** A shard checks its intents and raises its versions by the keys that a command names, and a clear names none. */
-const refusedClear: Effect.Effect<Answer<never>> = Effect.succeed({
-  type: "refused",
-  reason: "ERR a sharded cluster has no operation clear: use FLUSHDB"
-})
-
 /** Of the reserved names, a client may read those of a listing's pages, and may write none. */
 const isUnreadable = (key: string): boolean => isReserved(key) && !isScanName(key)
 
@@ -209,8 +203,11 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
   const obstructed = (shard: Shard, obstacle: Obstacle): Effect.Effect<Answer<never>> => {
     if (obstacle.status === "RESERVED") return refusedAsReserved
     const { by } = obstacle
+    // A clear that waits for the shard's conversion names no lock. Any key of the shard starts that conversion.
     const blockers = "id" in by
       ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }]
+      : by.length === 0
+      ? [partName(shard, 0, 0)]
       : by.slice(0, maxBlockers)
     return Effect.as(Queue.offerAll<Unfinished | string, never>(locked, blockers), { type: "busy", locked: true })
   }
@@ -224,7 +221,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       : result
   }
 
-  /** Only a request with keys can be blocked. */
+  /** Only a command or a swap can be blocked. */
   const inTurn = <R>(
     shard: Shard,
     request: Request | TransactionRequest,
@@ -301,7 +298,6 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       }),
     ask: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
-        if (request.type === "command" && request.operation.op === "clear") return refusedClear
         if (request.type === "command" && misusesReservedName(request.operation)) return refusedAsReserved
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)

@@ -269,6 +269,7 @@ const variations = {
   migration: (chance) => ({
     network: lossy,
     pieceSize: 100,
+    racesSeveralKeys: true,
     events: [work(0, 1000), { at: 500 + chance.below(500), type: "drain" }]
   }),
 

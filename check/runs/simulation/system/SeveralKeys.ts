@@ -5,9 +5,9 @@ import type { Task } from "./Workload.ts"
 
 const rounds = 6
 
-/** The store must have no shards, and no other keys. */
+/** The store must have no other keys. These commands are one step only within a shard, so the keys share one. */
 export const raceSeveralKeys = Effect.fnUntraced(function*({ clients, workload }: Stage): Effect.fn.Return<void> {
-  const { keys } = workload.newFamily("twins", 2)
+  const { keys } = workload.newFamily("batched", 2)
   const set = (key: string): ReadonlyArray<string> => ["SET", key, workload.value(key)]
   const repeat = (taskOf: (round: number) => Task): Effect.Effect<void> =>
     clients.withRedis((client) =>

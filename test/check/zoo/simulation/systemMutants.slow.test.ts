@@ -26,6 +26,7 @@ describe("A known bug", () => {
     "torn-delete",
     "torn-exists",
     "listed-flush",
+    "listed-shard-flush",
     "digest-too-early",
     "oversized-entry",
     "listed-voters",

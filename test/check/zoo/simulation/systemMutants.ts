@@ -110,7 +110,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: wrongReply,
     edits: [
       edit(keyCommands, "(key) => shardOfKeys([key], front)", "(key) => key"),
-      edit(keyCommands, "{ concurrency: shardsAtOnce }", "{}")
+      edit("src/shell/resp/deleteInShards.ts", "{ concurrency: shardsAtOnce }", "{}")
     ]
   },
   "torn-exists": {
@@ -135,9 +135,25 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [
       edit(
         "src/shell/resp/KeyspaceCommands.ts",
-        `server.gateway.execute({ op: "clear" })`,
+        "server.gateway.execute(clear)",
         `Effect.flatMap(readWholeStore(server), ({ data }) =>
           server.gateway.execute({ op: "remove", keys: ["", ...Table.keys(data)] }))`
+      )
+    ]
+  },
+  "listed-shard-flush": {
+    title: "FLUSHDB lists the keys of the shards, and then deletes those",
+    profile: "migration",
+    properties: wrongReply,
+    edits: [
+      edit(
+        "src/shell/resp/KeyspaceCommands.ts",
+        "server.gateway.execute(clear)",
+        `Effect.gen(function*() {
+          const keys: Array<Bytes> = []
+          if (clear.shard === 1) yield* eachPart(server, (page) => void keys.push(...page))
+          if (keys.length > 0) yield* server.gateway.execute({ op: "remove", keys })
+        })`
       )
     ]
   },

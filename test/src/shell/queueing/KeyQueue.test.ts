@@ -83,6 +83,18 @@ describe("A request that an intent has blocked", () => {
     ])
   })
 
+  test("goes before all later transactions of its shard if it is a clear, and holds up no other shard", () => {
+    const { proposes, queue } = leader()
+    const [clear, later] = [command(1, { op: "clear" }), prepare("2", "z")]
+    expect([proposes(clear, blocked), proposes(later), proposes(prepare("3", "z"), done, 2)]).toEqual([
+      true,
+      false,
+      true
+    ])
+    queue.ended(1, "intent")
+    expect([later, clear, later].map((request) => proposes(request))).toEqual([false, true, true])
+  })
+
   test("is proposed again after the retry interval, which may start a recovery", () => {
     const { proposes, time } = leader()
     proposes(write(1, "a"), blocked)

@@ -1,10 +1,12 @@
 // Goal: the last release refuses a directory that this version has used, and changes nothing in it. It would skip
-// entries that it does not know, and deleted keys would come back. Method: that release comes from the git history.
-import { readdirSync, readFileSync } from "node:fs"
+// entries that it does not know, and deleted keys would come back. It refuses this version's backups too.
+// Method: that release comes from the git history.
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { hasRelease, lastRelease, lastReleaseFile } from "./OlderRelease.ts"
 import { joinGroups, layout, redisAt } from "./sharded.ts"
@@ -46,5 +48,26 @@ test.skipIf(!hasRelease(lastRelease.commit)).each(cases)(
     expect(stderr).toMatch(/the file has format \d; this version reads formats/)
     expect(status).toBeGreaterThan(0)
     expect(filesIn(cluster.folderOf("s1"))).toEqual(before)
+  }
+)
+
+test.skipIf(!hasRelease(lastRelease.commit)).each([false, true])(
+  "the last release refuses a backup of this version, and writes nothing: sharded %s (needs the git history)",
+  async (isSharded) => {
+    const cluster = await ServedCluster.make({ ...isSharded && layout, commandTimeout: layout.commandTimeout })
+    onTestFinished(() => cluster.remove())
+    cluster.start()
+    if (isSharded) await joinGroups(cluster)
+    expect(await (await redisAt(cluster, "s1"))(["SET", "k", "v"])).toBe("+OK\r\n")
+    const [backup, data] = [cluster.folderOf("backup"), cluster.folderOf("restored")]
+    await until("a backup", async () => (await cluster.admin("backup", backup)).code === 0)
+    await cluster.killAll()
+
+    const program = lastReleaseFile(lastRelease.commit, "joined/main.js")
+    const args = [program, "restore", backup, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data]
+    const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" })
+    expect(stderr).toMatch(/the file has format \d; this version reads formats/)
+    expect(status).toBeGreaterThan(0)
+    expect(existsSync(data) ? filesIn(data) : {}).toEqual({})
   }
 )

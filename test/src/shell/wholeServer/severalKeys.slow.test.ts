@@ -7,7 +7,8 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { type Ask, askBy } from "../resp/redis/Redis.ts"
 import { hasOpenssl } from "../transport/certificates.ts"
 import { HowToCertificates } from "./howToCertificates.ts"
-import { dial, joinGroups, layout, redisAt, shards } from "./sharded.ts"
+import { unpack } from "./recordedTransactions.ts"
+import { changeShards, dial, joinGroups, layout, redisAt, shards } from "./sharded.ts"
 
 const { commandTimeout } = layout
 const ok = "+OK\r\n"
@@ -88,24 +89,85 @@ describe.each([["without shards", false], ["with shards", true]])("%s", (_, isSh
     }
   })
 
-  if (isSharded) {
-    test("the operation clear is refused, and so is a remove across shards", async () => {
-      const keys = [1, 4].map((shard) => keyInShard(shard, shards, "k"))
-      expect(await all[0]!(["LOCKSTEP.DO", "1", "1", "1", "clear"])).toMatch(/^-ERR a sharded cluster has no operation/)
-      expect(await all[0]!(["LOCKSTEP.DO", "1", "1", "1", "remove", ...keys])).toMatch(/^-CROSSSLOT/)
-    })
-    return
-  }
-
-  test("FLUSHDB deletes a key that is being renamed", async () => {
-    const [writer, flusher] = all
-    const cycle = async () => [await writer!(["RENAME", "a", "b"]), await writer!(["RENAME", "b", "a"])]
+  test("FLUSHDB deletes a key that is being renamed within a shard", async () => {
+    const [a, b] = range(2, "{renamed}") as [string, string]
+    const [writer, , flusher] = all
+    await flusher!(["FLUSHDB"])
+    const cycle = async () => [await writer!(["RENAME", a, b]), await writer!(["RENAME", b, a])]
     const flush = async () => {
-      for (const words of [["SET", "a", "v"], ["FLUSHDB"]]) await flusher!(words)
+      for (const words of [["SET", a, "v"], ["FLUSHDB"]]) await flusher!(words)
       return flusher!(["DBSIZE"])
     }
     expect(await beside(cycle, 40, flush)).toEqual([":0\r\n"])
   })
+
+  test("FLUSHDB fails the EXEC of a watched key that it has deleted, and no other", async () => {
+    const [watcher, , flusher] = all
+    for (const [key, reply] of [["present", "*-1\r\n"], ["absent", "*0\r\n"]] as const) {
+      for (const words of [["SET", "present", "v"], ["WATCH", key], ["MULTI"]]) await watcher!(words)
+      await flusher!(["FLUSHDB"])
+      expect(await watcher!(["EXEC"])).toBe(reply)
+    }
+  })
+
+  test("a clear names a shard if the cluster has shards", async () => {
+    const clear = (...words: Array<string>) => all[0]!(["LOCKSTEP.DO", "1", "1", "1", "clear", ...words])
+    if (isSharded) expect(await clear()).toMatch(/^-TAGGED 4 shards/)
+    expect(await clear("5")).toMatch(
+      isSharded ? /^-ERR shard is not a number from 1 to 4/ : /^-ERR there are no shards/
+    )
+    expect(await clear("1", "2")).toMatch(/^-ERR syntax/)
+  })
+
+  if (isSharded) {
+    test("a remove across shards is refused", async () => {
+      const keys = [1, 4].map((shard) => keyInShard(shard, shards, "k"))
+      expect(await all[0]!(["LOCKSTEP.DO", "1", "1", "1", "remove", ...keys])).toMatch(/^-CROSSSLOT/)
+    })
+
+    test("FLUSHDB ends, and empties a shard at once, beside a stream of transactions across shards", async () => {
+      const [first, last] = [1, 4].map((shard) => `{${keyInShard(shard, shards, "tag")}}`) as [string, string]
+      const writers = await Promise.all(range(8, "").map((_, n) => redisAt(cluster, cluster.ids[n % 3]!)))
+      let isOver = false
+      const streams = writers.map(async (ask, n) => {
+        while (!isOver)
+          expect(await ask(["MSET", ...pairs([`${first}a${n}`, `${first}b${n}`, `${last}${n}`])])).toBe(ok)
+      })
+      const [old, [, reader, flusher]] = [range(12_000, `${first}old`), all]
+      const cycle = async () =>
+        expect([await flusher!(["MSET", ...pairs(old)]), await flusher!(["FLUSHDB"])])
+          .toEqual([ok, ok])
+      const counts = new Set<string>()
+      const reading = (async () => {
+        while (!isOver) counts.add(await reader!(["EXISTS", ...old.slice(0, 300)]))
+      })()
+      for (let round = 0; round < 5; round++) await cycle()
+      isOver = true
+      await Promise.all([...streams, reading])
+      expect([":0\r\n", ":300\r\n"]).toEqual(expect.arrayContaining([...counts]))
+      expect(await reader!(["EXISTS", ...old])).toBe(":0\r\n")
+    })
+
+    test("FLUSHDB deletes a key that is being renamed while its shard migrates", async () => {
+      const [a, b] = range(2, `{${keyInShard(1, shards, "tag")}}`) as [string, string]
+      const [writer, , flusher] = all
+      let hasMoved = false
+      const moves = (async () => {
+        for (const group of [2, 1]) await changeShards(cluster, { type: "move", shard: 1, group })
+      })().finally(() => hasMoved = true)
+      const cycle = async () => [await writer!(["RENAME", a, b]), await writer!(["RENAME", b, a])]
+      const flush = async () => {
+        await flusher!(["MSET", a, "v", ...pairs(range(200, "moved"))])
+        expect(await flusher!(["FLUSHDB"])).toBe(ok)
+        return flusher!(["DBSIZE"])
+      }
+      do expect(await beside(cycle, 5, flush)).toEqual([":0\r\n"])
+      while (!hasMoved)
+      await moves
+      expect(await flusher!(["DBSIZE"])).toBe(":0\r\n")
+    })
+    return
+  }
 
   test("fencing tokens stay above the epoch after FLUSHDB", async () => {
     const [ask] = all
@@ -115,6 +177,15 @@ describe.each([["without shards", false], ["with shards", true]])("%s", (_, isSh
     expect(first).toMatch(/^:\d{15}\r/)
     expect(Number(second.slice(1))).toBeGreaterThanOrEqual(Number(first.slice(1)))
   })
+})
+
+test("FLUSHDB empties shards that have the half-done transactions of the lock protocol", async () => {
+  const cluster = await ServedCluster.make(layout)
+  onTestFinished(() => cluster.remove())
+  unpack(cluster, "file")
+  cluster.start()
+  const ask = await redisAt(cluster, "s1")
+  expect([await ask(["FLUSHDB"]), await ask(["KEYS", "*"])]).toEqual([ok, "*0\r\n"])
 })
 
 test.skipIf(!hasOpenssl)("any server takes FLUSHDB from an administrator only (needs OpenSSL)", async () => {

@@ -16,11 +16,18 @@ const all = ["s1", "s2", "s3"]
 /** Fields of the cluster file. No command times out on a busy machine. */
 export const layout = { shards, hashTags: true, groups: { 1: all, 2: all }, commandTimeout: 600_000 } as const
 
-/** Gives shards 1 and 2 to group 1, and the others to group 2. */
-export const joinGroups = async ({ ids, ports }: ServedCluster): Promise<void> => {
+/** Changes the assignment of shards, and waits for its migrations. */
+export const changeShards = async (
+  { ids, ports }: ServedCluster,
+  change: Parameters<ShardAdmin["change"]>[0]
+): Promise<void> => {
   const administrator = new ShardAdmin(new Map(ids.map((id) => [id, ports[id]!.http])), shards)
-  await Effect.runPromise(Effect.andThen(administrator.change({ type: "join", groups: [1, 2] }), administrator.settled))
+  await Effect.runPromise(Effect.andThen(administrator.change(change), administrator.settled))
 }
+
+/** Gives shards 1 and 2 to group 1, and the others to group 2. */
+export const joinGroups = (cluster: ServedCluster): Promise<void> =>
+  changeShards(cluster, { type: "join", groups: [1, 2] })
 
 /** Connects to a server's client port as soon as the server is up. */
 export const dial = async (cluster: ServedCluster, id: string): Promise<net.Socket> => {

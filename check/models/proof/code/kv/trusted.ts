@@ -208,6 +208,12 @@ export const checkDigests = (definitions: Definitions): void => {
 /** For theorems that do not look into a ledger. Atomicity.tla reads these functions. */
 export const opaqueLedgers: Readonly<Record<string, Datum>> = {
   "shards/Intents.withWrites": anyFunction("withWrites"),
+  "shards/Access.obstacleToClear": ([shard, operation], decide) => {
+    const args = [asRecord(toValue(shard)).fields["ledger"]?.(), operation]
+    return decide(anyFunction("blocksClear", "Bool")(args))
+      ? objectOf({ status: word("LOCKED"), by: anyHolder("blocker")(args) })
+      : undefined
+  },
   "shards/Intents.blockerOf": (args, decide) =>
     decide(anyFunction("isBlocked", "Bool")(args)) ? anyHolder("blocker")(args) : undefined
 }

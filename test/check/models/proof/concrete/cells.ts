@@ -91,6 +91,7 @@ export const randomOperation = (random, keys) => {
     { op: "cas", key, from: random.of(["1", null]), to: value },
     { op: "cas", key, from: value, to: null },
     { op: "remove", keys: [key, random.of(keys)] },
+    { op: "clear" },
     ...[10, 20, 40].map((percent) => randomSwap(random, keys, percent))
   ])
 }

@@ -177,9 +177,10 @@ describe.skipIf(!solver)(`Atomic commit, of edited code${withoutSolver}`, () => 
     ]],
     ["`get` ignores locks", "Command / TrueOfCommand", [
       group,
-      "request.session > 0 ?",
-      `request.session > 0 && request.operation.op !== "get" ?`
+      "touchesKeys ? keysOf",
+      `touchesKeys && request.operation.op !== "get" ? keysOf`
     ]],
+    ["`clear` ignores locks", "Command / TrueOfCommand", [access, "anyBlocker(shard.ledger)", "undefined"]],
     ["the second round of a read ignores locks", "Confirm / TrueOfConfirm", [
       access,
       "if (obstacle !== undefined) return obstacle",
