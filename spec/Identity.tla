@@ -60,9 +60,10 @@ WriteDown(f, j, known) == [f EXCEPT !.book[j] = known]
 
 \* Whether a server may count among so many once these others have written its disk down. A new one: any two such sets have more
 \* servers in common than the cluster may lose beside that one, so one of them knows an earlier disk. (A majority would do for up
-\* to five.) One that has moved: all, for anybody may have its latest promise.
-Enough(f, many, others) ==
-  IF f.standing = "moved" THEN others = many - 1 ELSE 2 * others >= many - 1 + (many - 1) \div 2
+\* to five.) One that has moved: all, for anybody may have its latest promise. A founder: all, because any of them may have the
+\* cluster's data under another list.
+Enough(f, founder, many, others) ==
+  IF f.standing = "moved" \/ founder THEN others = many - 1 ELSE 2 * others >= many - 1 + (many - 1) \div 2
 
 \* Whether the folder's log, whose last record has this number, has lost its end. The numbers of records only grow, also when a
 \* record truncates a conflicting suffix or installs a snapshot.
@@ -147,19 +148,20 @@ MeetAction(s) ==
           /\ servers' = [servers EXCEPT ![j].folder = WriteDown(@, s, KnownOf(disk))]
   /\ UNCHANGED <<copy, left>>
 
-\* It hears that it is welcome, and writes down by whom. When these are enough, it counts.
+\* It hears that it is welcome, and writes down by whom. When these are enough, it counts. The model has no cluster file and
+\* no membership, so the server may take itself for a founder or not.
 WelcomeAction(s) ==
   /\ Talks(s) /\ servers[s].folder.standing # "counts"
   /\ \E j \in Others(s) \ servers[s].vouched :
        LET disk == servers[s].folder
            other == servers[j].folder
            all == servers[s].vouched \cup {j}
-           counts == Enough(disk, Cardinality(Server), Cardinality(all))
        IN /\ Talks(j) /\ other.book[s] = KnownOf(disk) /\ ~ MayHaveForgotten(other, disk.book[j])
           /\ CanVouch(disk, disk.book[j])
-          /\ servers' = [servers EXCEPT ![s] = [@ EXCEPT !.vouched = IF counts THEN {} ELSE all,
-                                                         !.folder = [WriteDown(disk, j, KnownOf(other)) EXCEPT
-                                                                       !.standing = IF counts THEN "counts" ELSE @]]]
+          /\ \E counts \in {Enough(disk, founder, Cardinality(Server), Cardinality(all)) : founder \in BOOLEAN} :
+               servers' = [servers EXCEPT ![s] = [@ EXCEPT !.vouched = IF counts THEN {} ELSE all,
+                                                           !.folder = [WriteDown(disk, j, KnownOf(other)) EXCEPT
+                                                                         !.standing = IF counts THEN "counts" ELSE @]]]
   /\ UNCHANGED <<copy, left>>
 
 \* A welcome says what it acknowledged before this start. No loss of that may go unnoticed any more.

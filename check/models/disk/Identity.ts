@@ -145,11 +145,13 @@ const WelcomeAction: Action = (w, s) => {
     const known = folder.book[j] ?? Unknown
     if (MayHaveForgotten(other.folder, known) || !CanVouch(folder, known)) return []
     const all = [...vouched, j].sort()
-    const counts = Enough(folder, Object.keys(w.servers).length, all.length)
-    return [withSeat(w, s, {
-      vouched: counts ? [] : all,
-      folder: { ...WriteDown(folder, j, KnownOf(other.folder)), standing: counts ? "counts" : folder.standing }
-    })]
+    return [false, true].map((founder) => {
+      const counts = Enough(folder, founder, Object.keys(w.servers).length, all.length)
+      return withSeat(w, s, {
+        vouched: counts ? [] : all,
+        folder: { ...WriteDown(folder, j, KnownOf(other.folder)), standing: counts ? "counts" : folder.standing }
+      })
+    })
   })
 }
 

@@ -165,6 +165,8 @@ export const replayGuard = <State, Command, A>(
     },
     verify: Effect.gen(function*() {
       const [found, outcomes] = [yield* Storage.use(({ load }) => load), [...files.read()]]
+      // A server whose disk was replaced starts again, without its log.
+      verified = 0
       if (found !== undefined) {
         const { index, stored } = yield* verifyReplay(machine, directory, found, outcomes)
         const oldest = codeOf(machine)[0]!

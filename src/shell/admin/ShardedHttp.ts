@@ -12,6 +12,7 @@ import { mapMachine } from "../../kv/Machine.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Config, Wish, GroupId, Shard } from "../../shards/Configs.ts"
 import { awaited, serves } from "../../shards/Group.ts"
+import { isNamed } from "../../shards/GroupIdentity.ts"
 import { groupMachine } from "../../shards/Machine.ts"
 import { bytesOfShard } from "../../shards/Sizes.ts"
 import type { ServerId } from "../../raft/Server.ts"
@@ -118,13 +119,26 @@ const replicasIn = (
   ...controller === undefined ? [] : [[controllerName, controller] as const]
 ]
 
+/**
+ * Whether a replica that clients need has no leader. A group outside the shard configuration, such as one that has left
+ * or is being added, serves nobody. Only a server that follows some leader can rely on its copy of that configuration.
+ */
+const lacksLeader = (status: HostedStatus): boolean => {
+  const { config } = status
+  const replicas = replicasIn(status)
+  const isCurrent = config.num > 0 && replicas.some(([, { leader }]) => leader !== null)
+  return replicas.some(([name, { leader }]) =>
+    leader === null && (name === controllerName || !isCurrent || isNamed(config, Number(name)))
+  )
+}
+
 export const shardedDiagnosis: Diagnosis<HostedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
   outage: (status) => {
     const { directories = {}, directory = Object.values(directories)[0], groups } = status
     if (directory !== undefined) return directoryProblem(directory)
     if (Object.values(groups).some(({ refusal }) => refusal !== undefined)) return error("a group refuses its shards")
-    return replicasIn(status).some(([, { leader }]) => leader === null) ? error("no leader of a group") : undefined
+    return lacksLeader(status) ? error("no leader of a group") : undefined
   }
 }
 

@@ -117,10 +117,15 @@ export const WriteDown = (f: Folder, j: ServerId, known: Known): Folder => ({ ..
  * Whether a disk is admitted to a group of `many` servers once `others` peers have recorded it. For a new disk, any two
  * such sets of peers share more servers than the cluster may lose besides this one, so one of the peers knows any
  * earlier disk. (A majority would suffice for up to five servers.) A moved disk needs all peers, because any of them
- * may hold its latest promise.
+ * may hold its latest promise. So does a founder, because any of them may have the cluster's data under another list.
  */
-export const Enough = ({ standing }: Pick<Folder, "standing">, many: number, others: number): boolean =>
-  standing === "moved" ? others === many - 1 : 2 * others >= many - 1 + Math.floor((many - 1) / 2)
+export const Enough = (
+  { standing }: Pick<Folder, "standing">,
+  founder: boolean,
+  many: number,
+  others: number
+): boolean =>
+  standing === "moved" || founder ? others === many - 1 : 2 * others >= many - 1 + Math.floor((many - 1) / 2)
 
 /**
  * Whether the directory's log, whose last record has the number `end`, has lost its end. The numbers of records only

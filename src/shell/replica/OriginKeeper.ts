@@ -5,8 +5,8 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type { Message } from "../../raft/Message.ts"
-import { configurationIndex, lastIndex } from "../../raft/Server.ts"
-import type { Log, Server, ServerId, Snapshot } from "../../raft/Server.ts"
+import { lastIndex } from "../../raft/Server.ts"
+import type { Server, ServerId } from "../../raft/Server.ts"
 import {
   Accepts,
   MayCampaign,
@@ -16,6 +16,7 @@ import {
   OriginAtStart
 } from "../identity/LogOrigin.ts"
 import type { Origin } from "../identity/LogOrigin.ts"
+import { hasConfiguration } from "../membershipChange.ts"
 import type { StorageError } from "../Storage.ts"
 import type { Parcel, Transport } from "../Transport.ts"
 
@@ -30,14 +31,6 @@ export interface OriginRecord {
 export const OriginRecord = Context.Reference<OriginRecord | undefined>("lockstep/shell/OriginRecord", {
   defaultValue: () => undefined
 })
-
-/**
- * Whether the log has had a membership change. Each change that a server proposes has addresses, so a snapshot with a
- * mere list of voters precedes the first one.
- */
-export const hasConfiguration = (
-  { log, snapshot }: { readonly log: Log; readonly snapshot: Snapshot | null }
-): boolean => configurationIndex(log, lastIndex(log)) > log.lastIncludedIndex || snapshot?.configuration !== undefined
 
 const isRequest = ({ type }: Message): boolean => type.endsWith("Request")
 

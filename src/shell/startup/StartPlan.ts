@@ -57,7 +57,7 @@ export interface StartPlan {
   /** The configuration of each log that has had a membership change, unless the server has left that group. */
   readonly changed: ReadonlyMap<GroupId, ConfigurationAt>
   /** The voters that must confirm a disk that is not admitted, such as one that has moved. */
-  readonly confirmers: Participants["voters"]
+  readonly confirmers: Participants
   /** The fields that peers compare with their own. */
   readonly agreement: Agreement
   readonly ignoredEdits: ReadonlyArray<IgnoredEdit>
@@ -106,10 +106,16 @@ const listOfNewController = ({ sharing }: StartOptions["file"], listed: Ids, log
 
 /**
  * The voters that must confirm a log's directory: those in the log. A log without another voter may be an old copy from
- * before the cluster grew, which only the file's servers can tell.
+ * before the cluster grew, which only the file's servers can tell. An empty server that joins knows no voters yet.
  */
-const confirmersOf = (id: ServerId, { changed, origin }: StoredLog, listed: Ids): Participants["voters"] => {
+const confirmersOf = (
+  id: ServerId,
+  { changed, origin }: StoredLog,
+  listed: Ids,
+  isFounder: boolean
+): Participants["voters"] => {
   const voters = changed === undefined ? origin : Voters(changed.configuration)
+  if (voters.length === 0 && !isFounder) return []
   return voters.some((j) => j !== id) ? changed?.configuration.voters ?? [origin] : [listed]
 }
 
@@ -137,7 +143,7 @@ const planLog = ({ file, id, joins }: StartOptions, logs: StoredLogs, group: Gro
     group,
     founders: isFounder ? founders : undefined,
     changed: isMember ? log.changed : undefined,
-    confirmers: isFounder || isMember ? confirmersOf(id, log, isFounder || group !== defaultGroup ? inFile : []) : [],
+    confirmers: isFounder || isMember ? confirmersOf(id, log, inFile, isFounder) : [],
     ignoredEdit: isEdited ? { group, directory: log.directory, listed, founders } : undefined
   }
 }
@@ -149,10 +155,12 @@ export const planStart = (options: StartOptions, logs: StoredLogs): Result.Resul
   if (refusal !== undefined) return Result.fail(refusal)
   const plans = [...listsIn(options.file)].map(([group, inFile]) => planLog(options, logs, group, inFile))
   const founders = new Map(plans.flatMap(({ founders, group }) => founders === undefined ? [] : [[group, founders]]))
+  const changed = new Map(plans.flatMap(({ changed, group }) => changed === undefined ? [] : [[group, changed]]))
   return Result.succeed({
     founders,
-    changed: new Map(plans.flatMap(({ changed, group }) => changed === undefined ? [] : [[group, changed]])),
-    confirmers: plans.flatMap(({ confirmers }) => confirmers),
+    changed,
+    confirmers: { voters: plans.flatMap(({ confirmers }) => confirmers), changed: changed.size > 0 },
+    // The list of a server that joins only tells it from a sharded one: a leader that adds it compares no list any more.
     agreement: sharing === undefined
       ? agreementOf({ ...configuration, servers: founders.get(defaultGroup) ?? configuration.servers })
       : shardedAgreementOf(configuration, sharing, options.id, founders),

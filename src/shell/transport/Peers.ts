@@ -17,6 +17,7 @@ import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { addressInUse, diskOf, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { Participants } from "../identity/IdentityService.ts"
+import { isChanged } from "../membershipChange.ts"
 
 /** The log position of a configuration. */
 export interface Point {
@@ -95,7 +96,6 @@ export const latestDisks = (
 
 export class Peers implements PeerDirectory {
   readonly #id: ServerId
-  readonly #founders: ReadonlyArray<ServerId>
   readonly #addresses: ReadonlyMap<ServerId, Address>
   readonly #overrideAddresses: boolean
   #inForce: ConfigurationAt
@@ -119,7 +119,6 @@ export class Peers implements PeerDirectory {
     overrideAddresses: boolean = false
   ) {
     this.#id = id
-    this.#founders = founders
     this.#isAdmitted = founders.length > 0
     this.#addresses = addresses
     this.#overrideAddresses = overrideAddresses
@@ -136,7 +135,7 @@ export class Peers implements PeerDirectory {
   }
 
   get voters(): Participants["voters"] | undefined {
-    return this.#isInitial(this.#inForce) ? undefined : this.#inForce.configuration.voters
+    return isChanged(this.#inForce.configuration) ? this.#inForce.configuration.voters : undefined
   }
 
   /** The other members of the configuration in force. The list is cached, because each read checks their versions. */
@@ -147,12 +146,6 @@ export class Peers implements PeerDirectory {
   /** Waits until a peer has reported this server's removal, and no later configuration is known. */
   get removed(): Effect.Effect<void> {
     return this.#removed.await
-  }
-
-  #isInitial({ configuration: { learners, places, voters }, point }: ConfigurationAt): boolean {
-    return point.index === 0
-      || (places === undefined && learners.length === 0 && voters.length === 1
-        && voters[0]!.join() === this.#founders.join())
   }
 
   goBy(configuration: Configuration, point: Point, committed: boolean): void {
@@ -169,7 +162,7 @@ export class Peers implements PeerDirectory {
       [configuration, this.#inForce.configuration].some((known) => Members(known).includes(id))
       || isLater(point, committedAt)
     ) return undefined
-    return blank || this.#isInitial(this.#committed)
+    return blank || !isChanged(configuration)
       ? { reason: `${JSON.stringify(id)} is not a member of this cluster` }
       : { reason: `${id} was removed from this cluster at or before index ${committedAt.index}`, removed: committedAt }
   }

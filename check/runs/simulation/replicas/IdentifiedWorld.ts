@@ -5,6 +5,7 @@ import * as Scope from "effect/Scope"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { own, presentIdOn } from "../../../../src/shell/identity/Owner.ts"
 import { keep } from "../../../../src/shell/identity/IdentityStore.ts"
+import { isChanged } from "../../../../src/shell/membershipChange.ts"
 import type { Standing } from "../../../../src/shell/identity/IdentityService.ts"
 import { Observer } from "../../../../src/shell/replica/Observer.ts"
 import type { Replica } from "../../../../src/shell/replica/Replica.ts"
@@ -66,7 +67,11 @@ export class IdentifiedWorld extends World implements Identified {
       const founders = id === machine ? [this.configuration.servers] : []
       const hasData = (yield* storage.load) !== undefined
       const standing = yield* Scope.provide(keep(disk, fileName, { id, founders, hasData, log: storage }), life.scope)
-      const peers = new Peers(id, founders.flat(), new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])))
+      const peers = new Peers(
+        id,
+        founders.flat(),
+        new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)]))
+      )
       yield* Effect.forkIn(this.introductions.begin({ id, machine, life, standing, peers }), life.scope)
       const adopted = yield* Effect.raceFirst(Effect.as(standing.counts, undefined), standing.adopted)
       if (adopted !== undefined) return yield* this.introductions.startsAnew(machine, adopted)
@@ -87,7 +92,7 @@ export class IdentifiedWorld extends World implements Identified {
         Effect.suspend(() => {
           peers.goBy(configuration, { term, index }, committed)
           this.introductions.review({ id, peers })
-          return standing.goBy(configuration)
+          return standing.goBy({ voters: configuration.voters, changed: isChanged(configuration) })
         })
     }
   }

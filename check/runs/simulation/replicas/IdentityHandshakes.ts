@@ -215,7 +215,7 @@ export class IdentityHandshakes<Program extends Serving> {
   ): void {
     peers.called(id, { point, address: addressOf(address!)! })
     if (voters !== undefined && isLater(point, peers.point))
-      this.#does(machine, life, standing.goBy({ voters, places: {} }))
+      this.#does(machine, life, standing.goBy({ voters, changed: true }))
   }
 
   #isAnswered(from: Party<Program>, to: Party<Program>, dest: ServerId, answer: Acknowledged | string): void {

@@ -22,9 +22,9 @@ export const filesOn = (stored: ForgetfulDisk, disk: Disk = stored): FileSystem 
     exists: (path) => stored.files.includes(portable(path)) || below(path).length > 0,
     list,
     rename: (from, to) => {
-      for (const name of below(from)) {
-        stored.put(`${portable(to)}/${name}`, stored.get(`${portable(from)}/${name}`))
-        stored.lose(`${portable(from)}/${name}`)
+      for (const rest of stored.files.includes(portable(from)) ? [""] : below(from).map((name) => `/${name}`)) {
+        stored.put(portable(to) + rest, stored.get(portable(from) + rest))
+        stored.lose(portable(from) + rest)
       }
     },
     writeDurably: (file, text) => stored.put(portable(file), Buffer.from(text)),

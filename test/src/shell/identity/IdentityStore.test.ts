@@ -56,10 +56,22 @@ describe("disk admission", () => {
     expect(await Effect.runPromise(wiped.standing.adopt("s2.3"))).toBe(false)
     const later = await FakeServer.begin("s2.2", wiped.disk, undefined, { founders: [] })
     expect(later.counts).toBe(false)
-    await Effect.runPromise(later.standing.goBy({ voters: [three], places: {} }))
+    await Effect.runPromise(later.standing.goBy({ voters: [three], changed: true }))
     expect(await later.dial(s1)).toBeUndefined()
     expect(await later.dial(s3)).toBeUndefined()
     expect(later.counts).toBe(true)
+  })
+
+  test("a founder of a group of five is admitted only once all four peers have recorded it", async () => {
+    const five = ["s1", "s2", "s3", "s4", "s5"]
+    const [s1, ...peers] = await Promise.all(
+      five.map((id) => FakeServer.begin(id, undefined, undefined, { founders: [five] }))
+    )
+    for (const peer of peers) {
+      expect(s1.counts).toBe(false)
+      expect(await s1.dial(peer)).toBeUndefined()
+    }
+    expect(s1.counts).toBe(true)
   })
 
   test("a replacement disk in a group of five is admitted once three peers have recorded it", async () => {
@@ -68,7 +80,7 @@ describe("disk admission", () => {
     const all = await Promise.all(five.map((id) => begin(id)))
     await allMeet(all)
     const later = await begin("s5.2", [])
-    await Effect.runPromise(later.standing.goBy({ voters: [five], places: {} }))
+    await Effect.runPromise(later.standing.goBy({ voters: [five], changed: true }))
     expect(await Effect.runPromise(later.standing.waitingFor)).toEqual(["s1", "s2", "s3", "s4"])
     for (const life of all.slice(0, 3)) {
       expect(later.counts).toBe(false)
@@ -163,9 +175,10 @@ describe("the directory of a group", () => {
       expect(await (await FakeServer.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
       expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
       await s1.stop()
-      expect(await (await FakeServer.begin("s1.2", disk, undefined, { founders: [] })).holds("1", other, "a copy")).toBe(
-        true
-      )
+      expect(await (await FakeServer.begin("s1.2", disk, undefined, { founders: [] })).holds("1", other, "a copy"))
+        .toBe(
+          true
+        )
     }
   )
 

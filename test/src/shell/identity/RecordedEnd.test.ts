@@ -169,7 +169,7 @@ describe("a log that has lost its end", () => {
     expect(await silently(life.standing.adopt("s2.2"))).toBe(true)
     await life.stop()
     const { standing } = await start(disk, { id: "s2.2", founders: [] })
-    await silently(standing.goBy({ voters: [three], places: {} }))
+    await silently(standing.goBy({ voters: [three], changed: true }))
     expect(standing.own.blank).toBe(true)
     for (const peer of [s1, s3]) expect(await silently(standing.welcomed(peer))).toBeUndefined()
     expect(standing.own.blank).toBe(false)

@@ -75,7 +75,7 @@ class Run {
   async #tell(life: FakeServer): Promise<void> {
     if (this.#seats.every(({ id }) => this.#first.includes(id))) return
     const voters = this.#seats.filter(({ id, lost }) => this.#first.includes(id) || !lost).map(({ id }) => id)
-    await silently(life.standing.goBy({ voters: [voters], places: {} }))
+    await silently(life.standing.goBy({ voters: [voters], changed: true }))
   }
 
   async #tellAll(): Promise<void> {

@@ -7,6 +7,7 @@ import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { readConfiguration } from "../../../../src/shell/Configuration.ts"
 import { shardingOf } from "../../../../src/shell/Sharding.ts"
 import type { ShardingFields } from "../../../../src/shell/Sharding.ts"
+import { planStart } from "../../../../src/shell/startup/StartPlan.ts"
 
 const configuration = Result.getOrThrow(readConfiguration({
   servers: ["s1", "s2", "s3", "s4"],
@@ -16,7 +17,8 @@ const configuration = Result.getOrThrow(readConfiguration({
   settings: servedSettings
 }))
 
-const of = (id: string, fields: ShardingFields) => shardedAgreementOf(configuration, shardingOf(fields), id)
+const of = (id: string, fields: ShardingFields) =>
+  Result.getOrThrow(planStart({ file: { configuration, sharing: shardingOf(fields) }, id }, new Map())).agreement
 const before = { groups: { 1: ["s1", "s2"] } }
 
 test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([

@@ -61,9 +61,13 @@ test("added servers find each other after a full restart through their own logs,
 
 test("a disk must be admitted by the voters of each of its groups, and only members from a log count as logged", () => {
   const roster = make()
-  expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s4"]], logged: [] })
+  expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s4"]], logged: [], changed: false })
   roster.learn("2", at(4, ["s3", "s5"]))
-  expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s5"]], logged: ["s3", "s5"], places: {} })
+  expect(roster.participantsOf(["1", "2"])).toEqual({
+    voters: [first, ["s3", "s5"]],
+    logged: ["s3", "s5"],
+    changed: true
+  })
 })
 
 test("gossip leaves two processes with the same membership, whichever of them asks", () => {

@@ -26,7 +26,7 @@ const summaryOf = (start) => {
   const { agreement, confirmers, founders, ignoredEdits } = Result.getOrThrow(planOf(start))
   return {
     founders: Object.fromEntries(founders),
-    confirmers,
+    confirmers: confirmers.voters,
     offers: Object.fromEntries(Object.entries(agreement).filter(([, value]) => Array.isArray(value))),
     warns: ignoredEdits.map(({ group }) => group)
   }
@@ -39,12 +39,22 @@ test.for([
   ["a log without an origin takes the file's list", { log: began([]) }, [three, [three], three, false]],
   ["the file's servers confirm the log of one server", { log: began(one) }, [one, [three], one, true]],
   ["a configuration decides who confirms", { log: began(one, changedTo(two)) }, [one, [two], one, false]],
-  ["an empty server that joins knows no voter", { id: "s3", joins: true }, [undefined, [[]], three, false]],
-  ["an empty replaced disk knows no voter", { id: "s1.2" }, [undefined, [[]], three, false]],
+  ["an empty server that joins knows no voter", { id: "s3", joins: true }, [undefined, [], three, false]],
+  ["an empty replaced disk knows no voter", { id: "s1.2" }, [undefined, [], three, false]],
   [
     "a server that has joined is confirmed by its log's voters",
     { id: "s2", joins: true, log: began(one, changedTo(two)) },
     [undefined, [two], three, false]
+  ],
+  [
+    "the file's servers confirm an only voter that has joined",
+    { id: "s2", joins: true, log: began(one, changedTo(["s2"])) },
+    [undefined, [three], three, false]
+  ],
+  [
+    "the file's servers confirm an only voter with a replaced disk",
+    { id: "s1.2", servers: one, log: began(two, changedTo(["s1.2"])) },
+    [undefined, [one], one, false]
   ]
 ])("without shards, %s", ([, { log, ...start }, [founders, confirmers, servers, warns]]) => {
   expect(summaryOf({ ...start, logs: log && { [defaultGroup]: log } })).toEqual({
@@ -101,6 +111,18 @@ test.for([
       warns: ["controller"]
     }
   ],
+  ["a server that joins offers no list that names it", { id: "s3", joins: true, fields: grown }, {
+    founders: {},
+    confirmers: [],
+    offers: {},
+    warns: []
+  }],
+  ["a server that joins still compares a controller of other servers", { id: "s3", joins: true, fields: apart }, {
+    founders: {},
+    confirmers: [],
+    offers: { controller: two },
+    warns: []
+  }],
   [
     "the logs of groups that the server has left count for nothing",
     { id: "s3", fields: apart, logs: { controller: began(three), 1: began(three), 7: began(one, changedTo(three)) } },

@@ -46,7 +46,7 @@ test.each([
     const logs = new Map([[defaultGroup, yield* readLog(directory)]])
     const file = { configuration: { servers: listed, electionTimeout: {} } }
     const { confirmers, founders } = yield* planOrRefuse({ file, id: "s1" }, logs)
-    return [founders.get(defaultGroup), warns, confirmers]
+    return [founders.get(defaultGroup), warns, confirmers.voters]
   }).pipe(
     Effect.provide([layerMemory([record]), Logger.layer([Logger.make(() => warns = true)])]),
     Effect.runPromise

@@ -69,14 +69,14 @@ describe("a new server", () => {
 
   test("learns the voters from the handshake, which the admission of its disk needs", async () => {
     const { told } = await joining()
-    expect(told[0]).toEqual({ voters: [["s1"], ["s1", "s2"]], places: {} })
+    expect(told[0]).toEqual({ voters: [["s1"], ["s1", "s2"]], changed: true })
   })
 
   test("learns of later voters while its disk waits for admission", async () => {
     const { s1, s2, told } = await joining()
     await s1.goBy(6, [["s1", "s2"]], { ports: { s2: s2.port } })
     await until("s2 learns the later voters", () => told.at(-1)!.voters.length === 1)
-    expect(told.at(-1)).toEqual({ voters: [["s1", "s2"]], places: {} })
+    expect(told.at(-1)).toEqual({ voters: [["s1", "s2"]], changed: true })
   })
 
   test("keeps its connections once its disk is admitted", async () => {

@@ -10,6 +10,7 @@ const two = ["s1", "s2"]
 const three = [...two, "s3"]
 const four = [...three, "s4"]
 const five = [...four, "s5"]
+const newServers = five.slice(1)
 
 const layout = { shards: 2, groups: { 1: ["s1"], 2: ["s2", "s3"] } }
 const withController = { ...layout, controller: ["s2", "s3"] }
@@ -18,13 +19,13 @@ const widenedGroups = { 1: three, 2: ["s2", "s3"] }
 /** All logs begin with the same empty entry, so two logs differ from this index on. */
 const secondEntry = 2
 
-/** s1 has the keys. The file gets four more servers, which begin a log without s1. Both logs have a leader. */
-const fiveFromOne = async (): Promise<EditableCluster> => {
+/** s1 has the keys. Four new servers begin a log under a list without s1, and then all are listed. Both logs have a leader. */
+const fourBesideOne = async (): Promise<EditableCluster> => {
   const cluster = await singleServer()
-  await cluster.list(five).start(["s3", "s4", "s5"], passive)
+  await cluster.list(newServers).start(["s3", "s4", "s5"], passive)
   await cluster.start(["s2"])
   await cluster.leader(["s2"], undefined, secondEntry)
-  await cluster.start(["s1"])
+  await cluster.list(five).start(["s1"])
   await cluster.leader(["s1"])
   return cluster
 }
@@ -99,13 +100,13 @@ describe("a server with another log is not added", () => {
     await expectAddToStop(cluster, "s2", "s1", 1)
   })
 
-  test("after an edit from one server to five was undone", async () => {
-    const cluster = await fiveFromOne()
+  test("after it began a log with three other new servers", async () => {
+    const cluster = await fourBesideOne()
     await cluster.stop()
     await Promise.all([cluster.list(["s1"]).start(["s1"]), cluster.startUnlisted("s2")])
     await cluster.list(two).write("s1")
     await expectAddToStop(cluster, "s2", "s1")
-    expect(await cluster.statusOf("s2")).toMatchObject({ origin: five })
+    expect(await cluster.statusOf("s2")).toMatchObject({ origin: newServers })
   })
 
   test("after it ran alone", async () => {
@@ -200,9 +201,9 @@ describe("the way out", () => {
     await cluster.expectKeys([...three, "s4"])
   })
 
-  test("after an edit from one server to five, the four start empty with --join, and are added", async () => {
-    const cluster = await fiveFromOne()
-    const added = five.slice(1)
+  test("after four new servers have begun a log, they start empty with --join, and are added", async () => {
+    const cluster = await fourBesideOne()
+    const added = newServers
     await cluster.stop(added)
     for (const id of added) cluster.moveDataAway(id)
     await cluster.start(added, joining)
@@ -262,11 +263,11 @@ describe("admin", () => {
     }
   }
 
-  test("reports two leaders after an edit from one server to five, and changes no members", async () => {
-    const cluster = await fiveFromOne()
+  test("reports two leaders after four new servers have begun a log, and changes no members", async () => {
+    const cluster = await fourBesideOne()
     await expectAlarm(cluster, ["add s2", "promote s2", "remove s3", "replace s3", "transfer s3"])
     expect(await cluster.statusOf("s1")).toMatchObject({ configuration: { voters: [["s1"]], learners: [] } })
-    expect(await cluster.statusOf("s2")).toMatchObject({ configuration: { voters: [five], learners: [] } })
+    expect(await cluster.statusOf("s2")).toMatchObject({ configuration: { voters: [newServers], learners: [] } })
     await cluster.expectKeys(["s1"])
   })
 
