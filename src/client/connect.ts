@@ -76,8 +76,7 @@ export interface Client {
 /** Connections are made when they are needed. Throws without an address, or if one isn't any. */
 export const connect = ({ certificates, cluster, servers, ...options }: ConnectOptions): Client => {
   if (servers.length === 0) throw new TypeError("no servers")
-  if (cluster !== undefined && typeof cluster !== "string")
-    throw new TypeError("cluster: expected the name of the cluster")
+  if (cluster !== undefined && typeof cluster !== "string") throw new TypeError("cluster: expected the name of the cluster")
   const addresses = new Map(servers.map((text) => [text, addressIn(text)]))
   const scope = Scope.makeUnsafe()
   const [clerk, watches] = Effect.runSync(
@@ -97,11 +96,7 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
 
   const execute = (operation: Operation, options?: CallOptions) => run(operation, clerk.execute(operation), options)
 
-  const run = async <A>(
-    operation: Operation,
-    effect: Effect.Effect<A, ClerkError | LockLost>,
-    { signal }: CallOptions = {}
-  ): Promise<A> => {
+  const run = async <A>(operation: Operation, effect: Effect.Effect<A, ClerkError | LockLost>, { signal }: CallOptions = {}): Promise<A> => {
     expectTexts(operation)
     if (closing.signal.aborted) throw new Unavailable({ operation, reason: "the client is closed" })
     if (signal?.aborted === true) throw new Unavailable({ operation, reason: "given up by its caller" })
@@ -109,10 +104,7 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
     const exit = await Effect.runPromiseExit(effect, { onFiberStart, signal: signal && AbortSignal.any([signal]) })
     if (Exit.isSuccess(exit)) return exit.value
     if (!Cause.hasInterruptsOnly(exit.cause)) throw Cause.squash(exit.cause) as ClerkError
-    throw new OutcomeUnknown({
-      operation,
-      reason: closing.signal.aborted ? "the client was closed" : "given up by its caller"
-    })
+    throw new OutcomeUnknown({ operation, reason: closing.signal.aborted ? "the client was closed" : "given up by its caller" })
   }
 
   let closed: Promise<void> | undefined
@@ -127,10 +119,7 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
     get: (key, options) => run({ op: "get", key }, clerk.get(key, options), options),
     put: async (key, value, options) => {
       expectTexts({ op: "put", key, value })
-      await execute(
-        options?.ttl === undefined ? { op: "put", key, value } : putWithTtl(key, value, options.ttl),
-        options
-      )
+      await execute(options?.ttl === undefined ? { op: "put", key, value } : putWithTtl(key, value, options.ttl), options)
     },
     append: async (key, value, options) => void await execute({ op: "append", key, value }, options),
     cas: (key, from, to, options) => execute({ op: "cas", key, from, to }, options) as Promise<boolean>,
@@ -140,19 +129,12 @@ export const connect = ({ certificates, cluster, servers, ...options }: ConnectO
     watch: (prefix, { onStatus, signal } = {}) => {
       const operation = { op: "get", key: checkedPrefix(prefix) } as const
       if (closing.signal.aborted) throw new Unavailable({ operation, reason: "the client is closed" })
-      return promisedWatch(
-        watches.open(prefix, { onStatus }),
-        signal === undefined ? [closing.signal] : [closing.signal, signal]
-      )
+      return promisedWatch(watches.open(prefix, { onStatus }), signal === undefined ? [closing.signal] : [closing.signal, signal])
     },
     lock: async (name, options) => {
       const operation = { op: "get", key: name } as const
       expectTexts(operation, "lock")
-      return promisedLock(
-        { clerk, onClose, run: (effect, signal) => run(operation, effect, { signal }) },
-        name,
-        options
-      )
+      return promisedLock({ clerk, onClose, run: (effect, signal) => run(operation, effect, { signal }) }, name, options)
     },
     close: () => {
       if (closed !== undefined) return closed

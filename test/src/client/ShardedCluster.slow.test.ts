@@ -91,7 +91,7 @@ test("keys with the same hash tag are in one shard, whoever writes them", async 
 })
 
 test("commands on all keys see those of every shard, each once, while shards move", async () => {
-  const shared = await startSharded(false, true)
+  const shared = await startSharded()
   const at = (...commands: ReadonlyArray<ReadonlyArray<string>>) => plainlyAt(shared, "s6", ...commands)
   try {
     const names = Array.from({ length: 50 }, (_, n) => `key ${n}`)

@@ -23,9 +23,10 @@ export interface ShardedCluster {
   readonly stop: () => Promise<void>
 }
 
-export const startSharded = async (hashTags = false, looks = false): Promise<ShardedCluster> => {
+export const startSharded = async (hashTags = false): Promise<ShardedCluster> => {
   const groups = new ShardedServers()
-  groups.looks = looks
+  groups.looks = true
+  groups.convert()
   const free = await freePorts(groups.ids.length)
   const ports = new Map(groups.ids.map((id, n) => [id, free[n]!]))
   const addresses = new Map([...ports].map(([id, port]) => [id, `${host}:${port}`]))
@@ -35,12 +36,9 @@ export const startSharded = async (hashTags = false, looks = false): Promise<Sha
       shards: groups.holder.length,
       hashTags,
       ask: (request, patience, shard) => patiently(groups.ask(id, request, shard), patience ?? 60_000),
-      ...groups.looks
-        ? {
-          read: (keys, mode, _, callback) =>
-            callback(patiently(Effect.suspend(() => groups.look(id, keys, mode)), 60_000))
-        }
-        : {}
+      transact: (request, patience, shard) => patiently(groups.transact(id, request, shard), patience ?? 60_000),
+      read: (keys, mode, shard, callback) =>
+        callback(patiently(Effect.suspend(() => groups.look(id, keys, mode, shard)), 60_000))
     })
     return RespServer.layer({ listen: { host, port: ports.get(id)! }, addresses, commandTimeout: 1_500 }).pipe(
       Layer.provide(layerClerks(id, { patience: 1_500 })),

@@ -126,12 +126,12 @@ export class ShardedServers {
   look(
     server: ServerId,
     keys: ReadonlyArray<string>,
-    mode: InternalReadMode = "linearizable"
+    mode: InternalReadMode = "linearizable",
+    shard = shardOf(keys[0]!, this.#shards)
   ): Effect.Effect<Answer<Values>> {
     return Effect.andThen(
       this.dead.has(server) ? Effect.never : Effect.sleep(this.latency()),
       Effect.sync((): Answer<Values> => {
-        const shard = shardOf(keys[0]!, this.#shards)
         const elsewhere = this.#elsewhere(server, shard)
         if (elsewhere !== undefined) return elsewhere
         const content = this.content(shard)

@@ -117,7 +117,7 @@ test("a follower notifies ioredis of set, del and expired, in RESP2 and RESP3", 
     const [keys, events] = [record(byKey), record(byEvent)]
 
     await writer.mset("app/old", "1", "app/count", "1", "other", "1")
-    await expectHeard(keys, "set app/count")
+    await expectHeard(keys, "set app/count", "set app/old")
     await writer.incr("app/count")
     await expectHeard(keys, "set app/count")
     await writer.pexpire("app/count", 50)
