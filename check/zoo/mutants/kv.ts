@@ -33,7 +33,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     title: "a retried command is executed again",
     edits: [{ ...known, to: "if (known !== undefined && seq < 0) {" }],
     spec: [{ ...specKnown, to: "IF FALSE" }],
-    expected: [{ model: "kv-retry", name: "RefinesKV" }]
+    expected: [{ model: "kv-retry", name: "RefinesKV" }, { model: "exec-expiry", name: "ExecReplyIsTrue" }]
   },
   {
     id: "K02",
