@@ -30,6 +30,6 @@ export const refuseMarked = Effect.fnUntraced(function*(folder: string): Effect.
 /** Locks a directory for a server (`Claim.ts`). The mark is checked under the lock, so no restore can add it later. */
 export const claimUnmarked = (
   folder: string,
-  isOthers: (restoreMark: string) => boolean
+  isOthers: (name: string) => boolean
 ): Effect.Effect<void, StorageError, Scope.Scope> =>
   Files.use(({ claim }) => Effect.andThen(claim(folder, isOthers), refuseMarked(folder)))
