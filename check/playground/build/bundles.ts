@@ -71,7 +71,8 @@ const smallerModules: Texts = {
   // The blame differs from the blocked operation only in a queue.
   "check/tools/linearizability/explain/blame.ts": `export const blamedAmong = ({ blocked }) => blocked`,
   // The page's clients use only the key-value store.
-  "check/tools/linearizability/models/index.ts": `import { kv } from "./kv.ts"; export const models = { kv }`
+  "check/tools/linearizability/models/index.ts": `import { kv } from "./kv.ts"; export const models = { kv }`,
+  "check/tools/linearizability/models/unorderedQueue.ts": "export const unorderedQueue = {}, stateAfter = undefined"
 }
 
 const smallerChecker: Plugin = { name: "smaller-checker", load: (path) => smallerModules[fileOf(path)] ?? null }

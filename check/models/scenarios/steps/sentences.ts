@@ -197,5 +197,18 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     Probe: "% probes its group with a read",
     Election: "A probe of % fails during an election",
     Disconnect: "The connection to % breaks"
+  },
+  "watched-keys": {
+    Write: "The other client sends the operation %",
+    Repeat: "% gets a retry of the other client",
+    Tick: "The clock of % advances",
+    Apply: "% applies the next log entry",
+    Follow: "% applies an entry as a follower",
+    Elect: "% becomes the leader",
+    Disconnect: "% loses its hold on the key",
+    Watch: "% serves the client's WATCH",
+    Check: "EXEC reads the key's version at %",
+    Send: "The swap of EXEC reaches %",
+    Reply: "% replies to the swap"
   }
 }

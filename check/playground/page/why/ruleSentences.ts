@@ -212,6 +212,7 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
   },
   Intents: {
     blockerOf: "A key with an intent is locked: no other request reads or writes it.",
+    anyBlocker: "Any intent of a shard blocks a flush.",
     withWrites: "Each write raises the version of the key's bucket.",
     versionOf: "An unchanged version shows that none of the keys was written or has expired.",
     voteIn: "A shard looks up its earlier vote, so that a repeated request gets the same answer.",

@@ -58,7 +58,8 @@ describe.each(topologies)("%s", (topology) => {
     ["an expiry that no entry has applied yet", "SET W 1 PX 20", [22]],
     ["an expiry", "SET W 1 PX 20", [2000]],
     ["a deletion of several keys", "SET W 1", ["DEL W O"]],
-    ["a flush", "SET W 1", ["FLUSHDB"]]
+    // A flush waits for the conversion of old shards, which this server leaves to the transaction.
+    ["a flush", "MSET W 1 O 1", ["FLUSHDB"]]
   ])("EXEC fails after %s", (_, before, between) => {
     expect(outcomes(before, between)).toEqual(transactions.map(() => false))
   })
@@ -66,7 +67,12 @@ describe.each(topologies)("%s", (topology) => {
   test.each([
     ["a refused SET NX", "SET W 1", ["SET W 2 NX"]],
     ["a refused INCR", "SET W text", ["INCR W"]],
-    ["deletions and a flush while the key is absent", "SET O 1", ["DEL W", "DEL W O", "FLUSHDB"]],
+    ["deletions and a flush while the key is absent", "MSET W 1 O 1; DEL W", [
+      "DEL W",
+      "DEL W O",
+      "SET O 1",
+      "FLUSHDB"
+    ]],
     ["a transaction that reads the key", "SET W 1", ["MULTI; GET W; INCR O; EXEC"]],
     ["writes of other keys", "SET W 1", ["MSET O 1 x 1 y 1 z 1"]],
     ["time that passes within the TTL", "SET W 1 EX 100", [6000, "TTL W"]],

@@ -21,8 +21,8 @@ const votes = ["yes", "no", "fenced", "unknown"]
 const modules = new Modules(textsOf(edited(), "Atomicity", [...proofModules, "Atomicity"]))
 
 /** Transactions and shards are 0 to 2. Session 1 of a shard is for transactions, and session 2 for commands. */
-const constantsOf = (random) => {
-  const parts = integers(0, 8).map(() => randomSwap(random, keys, 15)).map((swap) => ({
+const constantsOf = (random, conditionPercent) => {
+  const parts = integers(0, 8).map(() => randomSwap(random, keys, conditionPercent)).map((swap) => ({
     ...swap,
     to: [["a", "x"], ...swap.to]
   }))
@@ -107,9 +107,10 @@ const textOf = (A, [name, x, n, last]) =>
 
 test("each action of the theorem occurs in a run in which all axioms, the invariant and the goals are true", () => {
   const [taken, outcomes] = [new Set(), new Set()]
-  for (let seed = 1; seed <= 4; seed++) {
+  for (let seed = 1; seed <= 8; seed++) {
     const random = new Random(seed)
-    const evaluator = new Evaluator(modules, constantsOf(random))
+    // Most transactions with conditions end in a mismatch, so every second run has none.
+    const evaluator = new Evaluator(modules, constantsOf(random, 15 * (seed % 2)))
     expect([evaluator.call("Axioms"), evaluator.call("Trusted")]).toEqual([true, true])
     let A = evaluator.call("Start")
     const take = ([name, ...args]) => {
