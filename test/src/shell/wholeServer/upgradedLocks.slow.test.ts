@@ -12,7 +12,7 @@ const release = "6d6ce88d"
 const locks = [["order:42"], ["{order:43}"], ["order:44", "EPHEMERAL"]]
 
 test.skipIf(!hasRelease(release)).each([["without", false], ["with", true]])(
-  "a lock of 0.9.3 excludes others after the upgrade, %s shards",
+  "a lock of 0.9.3 excludes others after the upgrade, %s shards (needs the git history)",
   async (_, isSharded) => {
     const cluster = await ServedCluster.make(isSharded ? layout : { commandTimeout: layout.commandTimeout })
     onTestFinished(() => cluster.remove())
