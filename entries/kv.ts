@@ -13,7 +13,19 @@ export {
   valueOf,
   written
 } from "../src/kv/Map.ts"
-export type { Add, Data, Ends, Executed, KeyOperation, Operation, Response, Said, Swap } from "../src/kv/Map.ts"
+export type {
+  Add,
+  Clear,
+  Data,
+  Ends,
+  Executed,
+  KeyOperation,
+  Operation,
+  Remove,
+  Response,
+  Said,
+  Swap
+} from "../src/kv/Map.ts"
 export {
   Advance,
   apply,
