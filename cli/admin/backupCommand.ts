@@ -117,7 +117,7 @@ const writeBackup = (
   }
   return sharing === undefined
     ? backupOfServer(cluster, flags.from[0], file)
-    : Effect.map(backupOfGroups({ addresses, sharing, file, fetched }), (about) => ({ about }))
+    : Effect.map(backupOfGroups({ addresses, file, fetched }), (about) => ({ about }))
 }
 
 export const backup = Command.make(

@@ -12,13 +12,13 @@ import type { Taken } from "../../src/shell/backup/ConsistentCut.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { CutRequest } from "../../src/shell/admin/BackupHttp.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
-import type { Sharding } from "../../src/shell/Sharding.ts"
 import type { StorageError } from "../../src/shell/Storage.ts"
 import { diskFailure } from "../../src/shell/storage/Disk.ts"
 import { fileMode } from "../../src/shell/storage/filePermissions.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { undecodable } from "./decodeBackup.ts"
+import type { Sharding } from "../../src/shell/Sharding.ts"
 import { badInput } from "../common/Ending.ts"
 import type { Ending } from "../common/Ending.ts"
 import { findShardedServers, leadersIn } from "./discovery.ts"
@@ -28,8 +28,6 @@ import { refusalReply } from "./adminReplies.ts"
 export interface ShardedBackupOptions {
   /** Where the search for the leaders begins. */
   readonly addresses: ClusterFile["addresses"]
-  /** The cluster file's. It counts only for servers of earlier versions, which do not report theirs. */
-  readonly sharing: Sharding
   readonly file: string
   /** Downloads a group's state from its leader into a file, and checks the file. */
   readonly fetched: (
@@ -76,25 +74,25 @@ export const overHttp = (
   }
 }
 
-/** `about`: what the controller's server has reported. */
+/** The metadata of a backup of this cut. */
 export const aboutOf = (
   cut: Cut,
-  about: Pick<BackupMetadata, "cluster" | "date" | "hashTags" | "shards">,
-  sharing: Sharding
+  { cluster, date, hashTags, shards }:
+    & Pick<BackupMetadata, "cluster" | "date">
+    & Partial<Pick<Sharding, "hashTags" | "shards">>
 ): BackupMetadata => {
-  const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
   const groups = Object.fromEntries(
     [...cut].map(
       ([name, { index, placement, term }]) => [name, { index, term, ...placement === undefined ? {} : { placement } }]
     )
   )
   return {
-    cluster: about.cluster,
+    cluster,
     index: 0,
     term: 0,
-    date: about.date,
+    date,
     groups,
-    shards,
+    shards: shards!,
     ...hashTags === true ? { hashTags } : {},
     ...epochField(controllerIn(cut))
   }
@@ -129,7 +127,7 @@ export const backupOfGroups = Effect.fnUntraced(function*(
     cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster
   )
   if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
-  const about = aboutOf(cut, cut.get(controllerName)!.about, options.sharing)
+  const about = aboutOf(cut, cut.get(controllerName)!.about)
   yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))
   return about
 })

@@ -123,9 +123,9 @@ const fromServers = Effect.fnUntraced(function*(
 })
 
 /** A consistent cut of the groups that have a leader. */
-const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, sharing: Sharding, scratch: string) {
+const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, scratch: string) {
   const { cluster: { addresses }, fetched } = options
-  const servers = overHttp({ addresses, fetched, sharing, file: path.join(scratch, "leader") })
+  const servers = overHttp({ addresses, fetched, file: path.join(scratch, "leader") })
   // Another cluster may run at the addresses of the lost one.
   const cut = yield* takeLeaders({ ...servers, leaders: Effect.orElseSucceed(servers.leaders, () => new Map()) })
   if (typeof cut === "string") return yield* badInput(`no backup: ${cut}`)
@@ -193,7 +193,7 @@ const writeSharded = Effect.fnUntraced(function*(
   ]
   if (caveats.length > 0) caveats.push("a cross-shard transaction that has lost a write may be restored in part")
   const about: BackupMetadata = {
-    ...aboutOf(cut, { cluster, date: new Date().toISOString() }, sharing),
+    ...aboutOf(cut, { ...sharing, cluster, date: new Date().toISOString() }),
     ...caveats.length === 0 ? {} : { unconfirmed: true, caveats }
   }
   yield* write(file, framesOfGroups(cut, about))
@@ -209,7 +209,7 @@ export const backupOfSurvivors = Effect.fnUntraced(function*(options: SurvivorsO
     (made) => Effect.sync(() => fs.rmSync(made, { recursive: true, force: true }))
   )
   const { doubts, stopped } = yield* fromDirectories(options, scratch)
-  const leaders = sharing === undefined ? [] : yield* fromLeaders(options, sharing, scratch)
+  const leaders = sharing === undefined ? [] : yield* fromLeaders(options, scratch)
   const isStopped = ({ group }: Candidate): boolean => stopped.some((one) => one.group === group)
   const confirmed = leaders.filter((one) => !isStopped(one))
   const all = [...stopped, ...confirmed, ...yield* fromServers(options, confirmed.map(({ group }) => group), scratch)]

@@ -99,8 +99,7 @@ test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
 })
 
 test("adding a server whose disk has changed prints one line that advises admin replace", async () => {
-  const hint =
-    "s2 has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace s2\n"
+  const hint = "s2 is not admitted, and its log says why. If it has lost its disk: lockstep admin replace s2\n"
   const blank = createServer((_, response) => {
     const waits = said.includes(hint) ? {} : { waitsFor: ["s1"] }
     response.setHeader("content-type", "application/json").end(

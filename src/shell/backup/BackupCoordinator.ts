@@ -48,7 +48,7 @@ export const controllerIn = (cut: Cut): KV => mapMachine.fromPieces([...cut.get(
 export const groupsAmong = (names: Iterable<GroupName>): ReadonlyArray<GroupId> =>
   [...names].filter((name) => name !== controllerName).map(Number)
 
-/** Earlier versions do not report a placement: then the state is decoded. */
+/** A survivor's state, and a backup of an earlier version, have no placement: then the state is decoded. */
 const placementIn = (cut: Cut, group: GroupId): Placement => {
   const { pieces, placement } = cut.get(`${group}`)!
   return placement ?? placementOf(fromPieces(pieces()), group)

@@ -99,7 +99,6 @@ export class Peers implements PeerDirectory {
   readonly #addresses: ReadonlyMap<ServerId, Address>
   readonly #overrideAddresses: boolean
   #inForce: ConfigurationAt
-  #members: ReadonlyArray<ServerId>
   #committed: ConfigurationAt
   /** The peers that are connected to this server. */
   readonly #callers = new Map<ServerId, Caller>()
@@ -123,11 +122,6 @@ export class Peers implements PeerDirectory {
     this.#addresses = addresses
     this.#overrideAddresses = overrideAddresses
     this.#inForce = this.#committed = { configuration: Configuration([founders], []), point: Beginning }
-    this.#members = this.#others()
-  }
-
-  #others(): ReadonlyArray<ServerId> {
-    return Members(this.#inForce.configuration).filter((j) => j !== this.#id)
   }
 
   get point(): Point {
@@ -138,11 +132,6 @@ export class Peers implements PeerDirectory {
     return isChanged(this.#inForce.configuration) ? this.#inForce.configuration.voters : undefined
   }
 
-  /** The other members of the configuration in force. The list is cached, because each read checks their versions. */
-  get members(): ReadonlyArray<ServerId> {
-    return this.#members
-  }
-
   /** Waits until a peer has reported this server's removal, and no later configuration is known. */
   get removed(): Effect.Effect<void> {
     return this.#removed.await
@@ -150,7 +139,6 @@ export class Peers implements PeerDirectory {
 
   goBy(configuration: Configuration, point: Point, committed: boolean): void {
     this.#inForce = { configuration, point }
-    this.#members = this.#others()
     if (committed) this.#committed = this.#inForce
     this.#updateRemoved()
   }
