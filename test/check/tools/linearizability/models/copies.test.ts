@@ -14,9 +14,11 @@ test.each([Symbol("mode"), { mode: Symbol("mode") }])("a symbol in a later argum
   await expect(join(new Recorder({ online: { checker: new OnlineChecker(club) } }))).rejects.toThrow("must be JSON")
 })
 
-test("the copy of an argument equals its trip through JSON", () => {
+test("the copy of an argument equals its trip through JSON, except for Infinity and NaN", () => {
   const key = fc.constantFrom("a", "b", "1", "__proto__")
   fc.assert(fc.property(fc.anything({ key, withDate: true }), (value) => {
-    expect(argumentsOf({ length: 2 }, [value])).toStrictEqual([JSON.parse(JSON.stringify([value]))])
+    const text = JSON.stringify([value], (_, part) => typeof part === "number" ? { number: String(part) } : part)
+    const copy = JSON.parse(text, (_, part) => part?.number === undefined ? part : Number(part.number))
+    expect(argumentsOf({ length: 2 }, [value])).toStrictEqual([copy])
   }))
 })

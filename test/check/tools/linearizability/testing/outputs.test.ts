@@ -115,4 +115,28 @@ describe("online, a number that JSON writes as null", () => {
     expect(resultOf(least, ["min", null, Infinity], ["add", 3, null], ["min", null, 3]).verdict).toBe("ok")
     expect(() => resultOf(least, ["min", null, Number.NaN])).toThrow("the output of min must be JSON, and has NaN")
   })
+
+  test.for([
+    [null, Infinity, "illegal"],
+    [-Infinity, Infinity, "illegal"],
+    [{ limit: null }, { limit: Infinity }, "illegal"],
+    [{ a: 1, limit: Infinity }, { limit: Infinity, a: 1 }, "ok"],
+    [Infinity, null, "ok"]
+  ])("a program returns %o, and the service %o: %s", ([computed, reply, verdict]) => {
+    expect(resultOf(sequential(0, { get: (n) => [n, computed] }), ["get", null, reply]).verdict).toBe(verdict)
+  })
+
+  test("differs from null in an output that follows a correct null", () => {
+    const checker = checkerOf(sequential(0, { get: (n) => [n, null] }))
+    const get = (output) =>
+      checker.complete(checker.invoke({ client: 1, op: "get", key: "k", value: null }, 0), 1, output)
+    expect([get(null), get(Infinity)?.reason]).toEqual([undefined, expect.stringContaining("get() -> Infinity")])
+  })
+
+  test("reaches a program as it is in an argument", () => {
+    const signs = sequential(0, { sign: (n, { of }) => [n, Math.sign(of)] })
+    const calls = [["sign", { of: Infinity }, 1], ["sign", { of: -Infinity }, -1]]
+    expect(resultOf(signs, ...calls).verdict).toBe("ok")
+    expect(resultOf(signs, ...calls, ["sign", { of: -Infinity }, 1]).verdict).toBe("illegal")
+  })
 })
