@@ -9,13 +9,17 @@ export const randomOffset = (): number => 1000 * process.getBuiltinModule("node:
 export class RecordedHistory extends History {
   readonly #offset: number
 
-  constructor(history: History, offset: number) {
-    super(history)
+  constructor(history: History, offset: number, firstClients: ReadonlyMap<number, number>) {
+    super({ ...history, firstClients })
     this.#offset = offset
   }
 
   override operations(): ReadonlyArray<Operation> {
-    return super.operations().map((x) => ({ ...x, client: x.client + this.#offset }))
+    return super.operations().map((x) => ({
+      ...x,
+      client: x.client + this.#offset,
+      ...x.firstClient !== undefined && { firstClient: x.firstClient + this.#offset }
+    }))
   }
 }
 

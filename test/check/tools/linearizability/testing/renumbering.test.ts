@@ -1,16 +1,24 @@
 // Goal: a correct lock passes with `keepsNumber`, and is undecided without it. Method: a lock service
 // that loses one reply, through the recorder and through the property.
 import fc from "fast-check"
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { expect, test } from "vitest"
 import {
   assertLinearizable,
+  checkLinearizable,
   checkSequential,
+  History,
   lock,
   OnlineChecker,
   Recorder,
-  register
+  register,
+  verifyFiles
 } from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
+import { temporaryDirectory } from "../../../../support/temporary.ts"
+
+const directory = temporaryDirectory()
 
 /** In a `faulty` service, anybody may release a lock. */
 const lockService = ({ faulty = false, losesReply = true } = {}) => {
@@ -56,6 +64,27 @@ test.for([[afterTimeout, true], [twoAtOnce, false]])(
     expect(await recorded(lockService({ losesReply }), { keepsNumber: true }, program)).toBe("passes")
   }
 )
+
+test.for([
+  [{}, undefined, "unknown"],
+  [{}, true, "ok"],
+  [{}, false, "illegal"],
+  [{ faulty: true }, undefined, "illegal"]
+])("the service %j with keepsNumber %s is %s, also if joined or saved", async ([fault, keepsNumber, verdict]) => {
+  const [service, recorders] = [lockService(fault), [new Recorder(), new Recorder()]]
+  const [a, b] = recorders.map((recorder) => recorder.wrap(service, calls, { keepsNumber }))
+  await afterTimeout(a)
+  await b.release("b", "x")
+  const joined = recorders.flatMap((recorder) => recorder.history().operations())
+  expect(checkLinearizable(joined, lock).verdict).toBe(verdict)
+  expect(checkLinearizable(History.of(joined).operations(), lock).verdict).toBe(verdict)
+  const file = join(directory, "lock.jsonl")
+  writeFileSync(file, joined.map((x) => JSON.stringify(x)).join("\n"))
+  for (const key of [undefined, "x"]) {
+    const { histories: [report] } = await verifyFiles([file], { model: "lock", key })
+    expect([report.verdict, report.nothing?.includes(NOTE) ?? false]).toEqual([verdict, verdict === "unknown"])
+  }
+})
 
 test("a lock that a stranger releases fails without that note", async () => {
   const message = await recorded(lockService({ faulty: true }), undefined, async (a, b) => {
