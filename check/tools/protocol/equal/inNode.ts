@@ -1,6 +1,7 @@
 /** The `equal` of the library, whose pass is a claim about the twin in plain Node. */
 import { withGaps } from "../finding/index.ts"
 import type { AuditedFinding, Machine, Protocol } from "../twin/index.ts"
+import { missingSteps } from "../twin/missingSteps.ts"
 import type { Spec } from "../spec/index.ts"
 import type { Comparison, EqualOptions } from "./Comparison.ts"
 import { equal as compareGraphs } from "./equal.ts"
@@ -17,6 +18,5 @@ export const equal = async <S extends object>(
   const { lackStepsInNode, ...comparison }: Comparison & AuditedFinding = await compareGraphs(spec, twin, options)
   // Code with fewer steps still refines the module.
   if (lackStepsInNode === undefined || options.refines) return comparison
-  const reason = `in plain Node, the code lacks steps of ${lackStepsInNode.join(", ")}: pass the records through same()`
-  return withGaps(comparison, [{ reason }])
+  return withGaps(comparison, [missingSteps(lackStepsInNode)])
 }
