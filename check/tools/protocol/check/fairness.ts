@@ -57,6 +57,8 @@ export async function fairnessDoubts(
   return [{ reason: "the search for a behaviour that satisfies the fairness did not finish", ...limit && { limit } }]
 }
 
+const translateAgain = 'translate again, or state its options in a comment such as "PlusCal options (-wf)"'
+
 /** Why a counterexample with a loop may not exist, if the file's PlusCal translation is fairer than TLC's copy. */
 export function lostFairness(model: Model): string | undefined {
   const { fairer = [] } = model.readable
@@ -64,7 +66,22 @@ export function lostFairness(model: Model): string | undefined {
   if (fairer.length === 0 || !model.definitions.reachedFrom(names(model, /^SPECIFICATION$/)).has("Spec"))
     return undefined
   return `TLC's counterexample may not exist with the fairness of the PlusCal translation at ${fairer.join(", ")}: `
-    + 'translate again, or state its options in a comment such as "PlusCal options (-wf)"'
+    + translateAgain
+}
+
+/** A property that has the `Spec` of such a translation demands less in TLC's copy than in the file. */
+export function weakerProperties(model: Model): ReadonlyArray<Gap> {
+  const { definitions, readable: { fairer = [], files } } = model
+  const properties = names(model, /^PROPERT/)
+  const formulas = [properties, ...[...definitions.reachedFrom(properties)].flatMap((name) => definitions.bodies(name))]
+  const wordsBefore = formulas.flatMap((words) => words.flatMap((word, k) => word === "Spec" ? [words[k - 1]] : []))
+  // The Spec of an instance is never that of the root module.
+  const [root] = files.values()
+  const places = fairer.filter((place) => wordsBefore.some((word) => word !== "!" || !place.startsWith(`${root}:`)))
+  if (places.length === 0) return []
+  return [{
+    reason: `a property lacks the fairness of the PlusCal translation at ${places.join(", ")}: ${translateAgain}`
+  }]
 }
 
 /** A refined module often has a Spec too. So a name stands for its first definition, unless it follows a `!`. */

@@ -70,12 +70,24 @@ describe.skipIf(!hasJava)("PlusCal", () => {
       ["-wf", plain, "SPECIFICATION Unfair PROPERTY Termination", "violated"],
       ["-wf", plain, "SPECIFICATION Spec INVARIANT Small", "holds"],
       ["-wf", plain, "SPECIFICATION Spec INVARIANT Empty", "violated"],
+      ["-wf", plain, "SPECIFICATION Unfair PROPERTY Spec", "undecided"],
+      ["-nof", plain, "SPECIFICATION Unfair PROPERTY Spec", "holds"],
       ["-nof", plain, ends, "violated"]
     ])("made with %s from %s, under %s: %s", async ([flag, text, config, verdict]) => {
       const more = "\nUnfair == Init /\\ [][Next]_vars"
       const finding = await check(await old(text, flag) + more, config)
       expect(finding.verdict).toBe(verdict)
       if (verdict === "undecided") expect(finding.title).toMatch(/translation at .*M.tla:4: .*PlusCal options/)
+    })
+
+    test("leaves a refinement undecided only if the refined module has lost fairness", async () => {
+      const refines = "\nAbstract == INSTANCE A\nRefines == Abstract!Spec"
+      const verdictWith = async (abstract: string, own: string) => {
+        const body = await old(plain, own) + refines
+        write("A", `\nEXTENDS Naturals\n${await old(plain, abstract)}`)
+        return (await check(body, "SPECIFICATION Spec PROPERTY Refines")).verdict
+      }
+      expect([await verdictWith("-wf", "-nof"), await verdictWith("-nof", "-wf")]).toEqual(["undecided", "holds"])
     })
 
     test("gets the fairness that was added to its algorithm later", async () => {
