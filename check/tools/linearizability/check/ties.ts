@@ -14,7 +14,7 @@ export const TIES =
   "the history passes only if a call takes effect before an earlier one that returned at the same time. "
   + `Such a clock hides stale reads. ${FINER}`
 
-const outOf = (limit: "time" | "memory"): string =>
+export const outOf = (limit: "time" | "memory"): string =>
   `some calls begin at the time of an earlier return, and the search for an order that keeps them in sequence ran out of ${limit}. ${FINER}`
 
 /** Answered rows in the order of their times, of which no two overlap except in a tie. */
