@@ -164,7 +164,7 @@ test("the property takes keepsNumber, and by default suits an owner that is a co
   expect(await property({}, true)).toBe("passes")
 })
 
-test.for([[false, "ok"], [true, "illegal"]])(
+test.for([[false, "ok"], [true, "illegal"], [undefined, "unknown"]])(
   "with keepsNumber %s, a client that misses its write after a timeout is sequentially %s",
   async ([keepsNumber, verdict]) => {
     const recorder = new Recorder()
@@ -180,5 +180,10 @@ test.for([[false, "ok"], [true, "illegal"]])(
     await client.write(2).catch(() => {})
     await client.read()
     expect(checkSequential(recorder.history(), register).verdict).toBe(verdict)
+    // Another client's read shows that the write has had an effect.
+    const seen = { client: -1, op: "read", key: "x", call: 0, return: Number.MAX_SAFE_INTEGER, output: 1 }
+    const file = join(directory, `sequential-${keepsNumber}.jsonl`)
+    writeFileSync(file, [...recorder.history().operations(), seen].map((x) => JSON.stringify(x)).join("\n"))
+    expect((await verifyFiles([file], { consistency: "sequential" })).verdict).toBe(verdict)
   }
 )
