@@ -45,7 +45,7 @@ export const watchedKeys: Family<WatchedKeysSpec, WatchedKeysWorld> = {
           defined: { Budgets: toTla(spec.left) }
         }),
       decode: (variables) => fieldsOf(variables, Object.keys(init)),
-      lines: (world) => Object.keys(init).map((name) => `${name} ${canonical(world[name as keyof WatchedKeysWorld])}`)
+      lines: (world) => Object.keys(init).map((name) => `${name}: ${canonical(world[name as keyof WatchedKeysWorld])}`)
     }
   }
 }
