@@ -80,7 +80,7 @@ const edits: ReadonlyArray<readonly [ModelSpec, constants: Readonly<Record<strin
   [model("versions", { installs: 2, surveys: 1 }), { Newest: "3" }, { newest: 3 }],
   [model("migrations", { restarts: 1 }), { Newest: "4" }, { newest: 4 }],
   [model("watch", { moves: 0, interruptions: 0 }), { Patience: "1" }, { patience: 1 }],
-  [model("exec-expiry", { repeats: 0 }), { First: `"put"`, Names: `{"put"}` }, { first: "put", names: ["put"] }],
+  [model("exec-expiry", { repeats: 0 }), { First: `"put"` }, { first: "put" }],
   [model("transactions", { calls: 1, failures: 0 }), {}, {}],
   [model("rehearsals-alone"), {}, {}],
   [model("disk", { saves: 1 }), {}, {}]
