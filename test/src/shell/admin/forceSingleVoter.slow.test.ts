@@ -49,7 +49,7 @@ test("the survivor of two servers continues alone, and then admits the other one
   expect(await cluster.admin("alone", left, ...data)).toMatchObject({
     code: 0,
     stdout:
-      `${left} votes alone: start it, and ${gone} with an empty data directory; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
+      `${left} votes alone: start it, and ${gone} with a new directory from lockstep init --data; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
   })
   expect(await cluster.admin("alone", left, ...data)).toMatchObject({
     code: 2,
