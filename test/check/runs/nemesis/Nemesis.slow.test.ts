@@ -17,6 +17,7 @@ import type { Operation } from "../../../../check/tools/linearizability/history/
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import { page } from "../../../../check/tools/pages/Page.ts"
 import { lockstep, main } from "../../../support/Program.ts"
+import { prepared } from "../../../support/prepared.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -190,7 +191,10 @@ test("a cluster whose disks are taken away is found out", async () => {
     strike: Effect.fnUntraced(function*(scene) {
       yield* write(scene)
       const strike = yield* killAll.strike(scene)
-      for (const id of scene.servers.keys()) fs.rmSync(path.join(folder, id), { recursive: true })
+      for (const id of scene.servers.keys()) {
+        fs.rmSync(path.join(folder, id), { recursive: true })
+        prepared(path.join(folder, id))
+      }
       return strike
     })
   }
