@@ -28,6 +28,7 @@ import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommand
 import { acts } from "../../../../src/shell/resp/Scripts.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
+import { recoverTransactions } from "../../../../src/shell/shards/TransactionRecovery.ts"
 import { serveWatches } from "../../../../src/shell/watch/serveWatches.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
@@ -112,7 +113,8 @@ const startSharded = Effect.fnUntraced(function*(isConverted: boolean) {
     read: (keys, mode, shard, callback) => router.read(keys, mode, shard!, callback),
     watch: yield* serveWatches(router.watchSource)
   })
-  return { ...applied, front, contents: () => Table.entries(applied.state().shards).map(([, content]) => content) }
+  const contents = () => Table.entries(applied.state().shards).map(([, content]) => content)
+  return { ...applied, front, contents, router }
 })
 
 /** `wrap` may put faults between the client port and the replica. */
@@ -131,6 +133,8 @@ export const startSmallServer = Effect.fnUntraced(function*(
     )
   )
   const [gateway, clock] = [Context.get(services, Gateway), yield* Clock.Clock]
+  // Old shards convert as in a real server. Intents are not recovered, so a test can examine them.
+  if ("router" in started) yield* recoverTransactions(started.router, { free: gateway.free })
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const timing = { now: () => now(clock), commandTimeout }
   const turns = new OptimisticCommands({ gateway, ...timing })

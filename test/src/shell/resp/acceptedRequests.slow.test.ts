@@ -53,7 +53,7 @@ const replicated = (entry: Entry): Entry => {
 
 const textOf = ({ machine }: SmallServer, state: unknown): string => [...machine.piecesOf(state, 4096)].join("")
 
-/** Earlier versions read no number beyond 2^53, and a rolling upgrade sends them snapshots. */
+/** A number beyond 2^53 would not be exact in a snapshot. */
 const expectExactEnds = ({ kv }: Content): void =>
   expect(Table.entries<string, number>(kv.ends ?? Table.empty).filter(([, end]) => !Number.isSafeInteger(end))).toEqual(
     []

@@ -58,7 +58,6 @@ describe.each(topologies)("%s", (topology) => {
     ["an expiry that no entry has applied yet", "SET W 1 PX 20", [22]],
     ["an expiry", "SET W 1 PX 20", [2000]],
     ["a deletion of several keys", "SET W 1", ["DEL W O"]],
-    // A flush waits for the conversion of old shards, which this server leaves to the transaction.
     ["a flush", "MSET W 1 O 1", ["FLUSHDB"]]
   ])("EXEC fails after %s", (_, before, between) => {
     expect(outcomes(before, between)).toEqual(transactions.map(() => false))
