@@ -66,8 +66,9 @@ test.for(
     ["ACTION_CONSTRAINT Slow", "distributed TLC can miss states under ACTION_CONSTRAINT Slow"],
     ["CONSTRAINT Shallow", "the workers of distributed TLC do not share the values of TLCGet"]
   ] as const
-)("distributed TLC names what it cannot decide, if anything, with %s", ([config, gap]) => {
-  expect(gapOf(modelFor(counter(config)))).toBe(gap)
+)("distributed TLC names what it cannot decide, if anything, with %s", async ([config, gap]) => {
+  const open = () => expect.unreachable("only a VIEW needs the variables from TLC")
+  expect(await gapOf(modelFor(counter(config)), open)).toBe(gap)
 })
 
 test("the server listens on loopback unless it is given another address", () => {

@@ -1,7 +1,7 @@
 // A module with a PlusCal algorithm means what its algorithm means, whatever translation its file has.
 import { readdirSync, readFileSync, rmSync } from "node:fs"
 import { crc32 } from "node:zlib"
-import { describe, expect, test } from "vitest"
+import { describe, expect, onTestFinished, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
 import { execFileSync } from "../../../../../check/tools/support/childProcess.ts"
@@ -81,6 +81,7 @@ describe.skipIf(!hasJava)("PlusCal", () => {
     })
 
     test("leaves a refinement undecided only if the refined module has lost fairness", async () => {
+      onTestFinished(() => ["A.tla", "A.cfg"].forEach((name) => rmSync(`${directory}/${name}`)))
       const refines = "\nAbstract == INSTANCE A\nRefines == Abstract!Spec"
       const verdictWith = async (abstract: string, own: string) => {
         const body = await old(plain, own) + refines
