@@ -40,7 +40,7 @@ const backlog = "src/shell/watch/Backlog.ts"
 /** A lost write of a key with a TTL looks like an early expiry. */
 const wrongReply = ["Linearizability", "NeverEarly"]
 /** A server that lacks acknowledged entries gives wrong replies, repeats session ids, or has another state than its peers. */
-const lostLog = [...wrongReply, "NeverAgain", "TrueStates", "NoDivergence"]
+const lostLog = [...wrongReply, "NeverAgain", "TrueStates", "NoDivergence", "NoFalseAlarm"]
 const late = ["NeverLate", "EventuallyGone"]
 
 const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
