@@ -1,7 +1,7 @@
 // What the recorders of one online checker share: the checker must tell their clients apart, and a violation is about
 // the operations of them all. A recorder without a checker has a recording of its own.
 import type { OnlineChecker } from "../check/online.ts"
-import { doubtAbout } from "../files/renumbering.ts"
+import { doubtAbout } from "../files/reportOn.ts"
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import { KeyMap } from "../history/KeyMap.ts"
