@@ -1,24 +1,11 @@
 /** Clients that write to a sharded cluster, and record when each write was called and acknowledged. */
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
-import { makeClerk } from "../../src/client/Clerk.ts"
-import { layer } from "../../src/client/RemoteServers.ts"
-import { addressOf } from "../../src/wire/Address.ts"
-import type { ShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
-
-/** No move should take so long that a client gives up. */
-const patience = 120_000
+import type { Client } from "../../entries/client.ts"
 
 const value = "x".repeat(256)
 export const largeValue = "x".repeat(16 * 1024)
 /** Commands that are under way together in one session, at most. */
 const together = 32
-
-const clerkOf = ({ clients }: ShardedProcesses) =>
-  Effect.flatMap(
-    Layer.build(layer({ servers: new Map(clients.map((address) => [address, addressOf(address)!])) })),
-    (remote) => Effect.provide(makeClerk({ patience }), remote)
-  )
 
 /** Milliseconds, as `performance.now()` has them. */
 interface Write {
@@ -31,19 +18,18 @@ export class Writers {
 
   /** So many, each with one write after the other to one of the keys after the other, for as long as the scope is open. */
   static readonly start = Effect.fnUntraced(
-    function*(cluster: ShardedProcesses, count: number, keys: ReadonlyArray<string>) {
+    function*(client: Client, count: number, keys: ReadonlyArray<string>) {
       const writers = new Writers()
-      const clerk = yield* clerkOf(cluster)
       let turn = 0
       const write = Effect.suspend(() => {
         const called = performance.now()
         return Effect.map(
-          clerk.put(keys[turn++ % keys.length]!, value),
+          Effect.promise(() => client.put(keys[turn++ % keys.length]!, value)),
           () => void writers.#writes.push({ called, returned: performance.now() })
         )
       })
       for (let n = 0; n < count; n++)
-        yield* Effect.forkScoped(Effect.forever(Effect.orDie(write)))
+        yield* Effect.forkScoped(Effect.forever(write))
       return writers
     }
   )
@@ -63,7 +49,8 @@ export class Writers {
 }
 
 /** Gives each of these keys a value of 16 KiB. */
-export const fill = Effect.fnUntraced(function*(cluster: ShardedProcesses, keys: ReadonlyArray<string>) {
-  const clerk = yield* clerkOf(cluster)
-  yield* Effect.forEach(keys, (key) => clerk.put(key, largeValue), { concurrency: together, discard: true })
-}, Effect.scoped)
+export const fill = (client: Client, keys: ReadonlyArray<string>): Effect.Effect<void> =>
+  Effect.forEach(keys, (key) => Effect.promise(() => client.put(key, largeValue)), {
+    concurrency: together,
+    discard: true
+  })

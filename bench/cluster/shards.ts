@@ -16,6 +16,8 @@ import { table } from "../../check/tools/pages/text.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 import type { ShardedProcesses, SharedOptions } from "../../check/runs/nemesis/ShardedProcesses.ts"
+import type * as Library from "../../entries/client.ts"
+import { entryIn } from "../entryIn.ts"
 import { progress, thisMachine } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
@@ -39,15 +41,27 @@ interface Result {
 
 const shards = 12
 
-const cluster = Effect.fnUntraced(function*(groups: SharedOptions["groups"], main: string = lockstepProgram) {
+/** No move should take so long that a client gives up. */
+const patience = 120_000
+
+/** Starts the servers and a client. Both are of `checkout`, because a server refuses the library of another protocol. */
+const cluster = Effect.fnUntraced(function*(groups: SharedOptions["groups"], checkout?: string) {
   const folder = yield* Effect.acquireRelease(
     Effect.sync(() => mkdtempSync(join(tmpdir(), "bench-shards-"))),
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
   )
   removeWithUs(folder)
+  const main = checkout === undefined ? lockstepProgram : join(checkout, "cli/main.ts")
   // Servers may need more memory than Node.js gives by itself: a shard that moves is there twice.
   const program = [process.execPath, "--max-old-space-size=12000", main]
-  return yield* startShardedProcesses({ shards, groups, folder, program, more: { storage: "file" } })
+  const processes = yield* startShardedProcesses({ shards, groups, folder, program, more: { storage: "file" } })
+  const library = entryIn(checkout ?? join(import.meta.dirname, "../.."), "./client")
+  const { connect } = yield* Effect.promise((): Promise<typeof Library> => import(library))
+  const client = yield* Effect.acquireRelease(
+    Effect.sync(() => connect({ servers: processes.clients, patience })),
+    ({ close }) => Effect.promise(close)
+  )
+  return { ...processes, client }
 })
 
 /** So many keys of these shards. */
@@ -60,12 +74,12 @@ const keysIn = (wanted: ReadonlyArray<Shard>, count: number): ReadonlyArray<stri
 const [moving, ...staying] = Array.from({ length: shards }, (_, n) => n + 1) as [Shard, ...Array<Shard>]
 
 /** Two groups, one of which has a shard with so many megabytes. */
-const clusterWith = Effect.fnUntraced(function*(megabytes: number, groups: SharedOptions["groups"], main?: string) {
-  const one = yield* cluster(groups, main)
+const clusterWith = Effect.fnUntraced(function*(megabytes: number, groups: SharedOptions["groups"], checkout?: string) {
+  const one = yield* cluster(groups, checkout)
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
   yield* one.administrator.settled
   progress(`a shard gets ${megabytes} MB`)
-  yield* fill(one, keysIn([moving], Math.ceil(megabytes * 1e6 / largeValue.length)))
+  yield* fill(one.client, keysIn([moving], Math.ceil(megabytes * 1e6 / largeValue.length)))
   return one
 })
 
@@ -114,7 +128,7 @@ export const groupRates = (seconds: number, warmUp: number): Effect.Effect<Reado
     for (const joining of [[1], [2], [3, 4]]) {
       const { groups } = yield* one.administrator.change({ type: "join", groups: joining })
       yield* one.administrator.settled
-      writers ??= yield* Writers.start(one, 64, keysIn([moving, ...staying], 5_000))
+      writers ??= yield* Writers.start(one.client, 64, keysIn([moving, ...staying], 5_000))
       progress(`${groups.length} groups`)
       // V8 compiles what runs often while it runs.
       yield* Effect.sleep(warmUp * (groups.length === 1 ? 10_000 : 2_000))
@@ -144,7 +158,7 @@ const groupRow = ({ groups, load, perSecond, servers }: GroupRate): Result => ({
 const elsewhereRow = (megabytes: number, seconds: number) =>
   Effect.gen(function*() {
     const one = yield* clusterWith(megabytes, { 1: three, 2: three })
-    const writers = yield* Writers.start(one, 8, keysIn(staying, 1_000))
+    const writers = yield* Writers.start(one.client, 8, keysIn(staying, 1_000))
     progress(`${megabytes} MB move, and other shards are written to`)
     yield* Effect.sleep(5_000)
     const rounds: Array<{ readonly before: number; readonly meanwhile: number; readonly ratio: number }> = []
@@ -183,15 +197,16 @@ const longestMoves = 30_000
 
 /**
  * The shard moves on an idle cluster, and then while a client writes to it all the time.
- * Groups have one server each, so that the memory of one machine is enough. `main` is the servers' program.
+ * Groups have one server each, so that the memory of one machine is enough. Without `checkout`, the servers are
+ * this one's build.
  */
-export const pauseOf = (megabytes: number, main?: string): Effect.Effect<Pause, unknown> =>
+export const pauseOf = (megabytes: number, checkout?: string): Effect.Effect<Pause, unknown> =>
   Effect.gen(function*() {
-    const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] }, main)
+    const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] }, checkout)
     progress(`${megabytes} MB move on an idle cluster`)
     const [idleFrom, idleTo] = yield* move(one)
     const idle = idleTo - idleFrom
-    const writers = yield* Writers.start(one, 1, keysIn([moving], 1))
+    const writers = yield* Writers.start(one.client, 1, keysIn([moving], 1))
     progress(`${megabytes} MB move, and are written to`)
     yield* Effect.sleep(2_000)
     const moves: Array<Pause> = []

@@ -49,7 +49,7 @@ export const migration = ({ quick }: Options): ReadonlyArray<Job> => {
   return [{
     rows: ["idle", "under writes", "longest write at the handover"].map((row) => `${megabytes} MB, ${row}, ms`),
     measure: async (checkout) => {
-      const { idle, pause, whole } = await Effect.runPromise(pauseOf(megabytes, mainOf(checkout)))
+      const { idle, pause, whole } = await Effect.runPromise(pauseOf(megabytes, checkout))
       return { figures: [idle, whole, pause] }
     }
   }]
