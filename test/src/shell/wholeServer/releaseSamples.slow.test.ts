@@ -43,7 +43,7 @@ const expectWrites = async (cluster, writes) => {
   }
 }
 
-test.for(["0.2.0", "0.3.0", "0.4.0", "0.9.3"])("release %s has a sample of each kind", (version) => {
+test.for(["0.2.0", "0.3.0", "0.4.0", "0.9.3", "0.10.0"])("release %s has a sample of each kind", (version) => {
   const kinds = ["file", "sqlite", "sharded", ...version === "0.2.0" ? [] : ["machine"]]
   const names = kinds.flatMap((kind) => [1, 3].map((servers) => join(version, `${kind}-${servers}.tgz`)))
   expect(samples).toEqual(expect.arrayContaining(names))
