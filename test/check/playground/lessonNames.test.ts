@@ -3,19 +3,9 @@
 import { expect, test } from "vitest"
 import { lessonIds } from "../../../check/playground/lessonIds.ts"
 import { chapterNames, chapterOf, inCourseOrder, lessonNamed } from "../../../check/playground/lessonNames.ts"
+import digests from "./releasedLessons.json" with { type: "json" }
 
-const released = `
-  00a-one-server 00b-copies 00c-how-raft-agrees 01a-election 01b-split-vote 01c-no-leader 02a-replication
-  02b-two-servers-down 02c-the-panels 03a-crash-and-restart 03b-forgotten-vote 04a-partition 04b-two-leaders
-  04c-lost-write 05a-log-repair 05b-longest-log 06a-figure-8 06b-overwrite-a-majority 06c-commit-by-counting
-  07a-snapshots 07b-force-a-snapshot 08a-disruption 08b-pre-vote 08c-check-quorum 08d-depose-a-leader
-  08e-depose-with-pre-vote 09a-joint-consensus 09b-replace-all-servers 09c-split-the-cluster 10a-read-index
-  10b-stale-read 10d-leases 10e-long-lease 11a-sessions 11b-apply-twice 12a-shard-migration 12b-transaction
-  12c-old-value 13a-timer-reset 13b-timer-fixed 13c-truncation 13d-truncation-fixed 13e-late-reply
-  13f-late-reply-fixed 13g-applied 13h-applied-fixed 13i-old-reply 14a-linearizability 14b-not-linearizable
-  14c-blue-then-red 15a-paused-lock-holder 15b-lost-update
-`.trim().split(/\s+/)
-
+const released = Object.keys(digests)
 const ids = lessonIds()
 
 test("each released name leads to its released id", () => {

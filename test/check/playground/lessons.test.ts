@@ -1,3 +1,4 @@
+import { hash } from "node:crypto"
 import { describe, expect, it } from "vitest"
 import type { Moment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
@@ -9,6 +10,7 @@ import { routesOf } from "../../../check/playground/page/lessons/routes.ts"
 import type { Route } from "../../../check/playground/page/lessons/routes.ts"
 import { Node } from "../../../check/playground/page/session/Node.ts"
 import { playgroundData } from "../../../check/playground/playgroundPage.ts"
+import digests from "./releasedLessons.json" with { type: "json" }
 
 const data = await playgroundData()
 const parts = Object.entries(data.lessons).map(([id, source]) => parseLesson(id, source))
@@ -41,6 +43,13 @@ describe("the lessons", () => {
 
   it.each(parts)("$id is a scenario with the output that it states", ({ id, mutant }) => {
     expect(rulesOf(mutant).engine.runScenario(data.lessons[id]!, id).differences).toEqual([])
+  })
+
+  // A link finds its paragraph by these commands, so a released digest must never change.
+  it.each(Object.entries(digests))("%s has the commands and paragraphs of its release", (id, digest) => {
+    const part = parts.find((other) => other.id === id)!
+    const routes = routesOf(part, rulesOf(part.mutant).engine)
+    expect(hash("sha256", JSON.stringify(routes)).slice(0, digest.length)).toBe(digest)
   })
 
   it.each(parts)("$id has short paragraphs, each with steps of its own that call the rule it names", (part) => {

@@ -29,8 +29,7 @@ const momentsOf = ({ first, last }: Column<Node>) => ({ first: first.moment, las
 const textOf = ({ engine }: Session, { moment }: Node): string =>
   moment.kind === "model" && moment.depth > 0 ? engine.describeModelStep(moment) : "start"
 
-/** The steps before the depth `from` are left out. */
-export const Timeline = ({ from = 0 }: { readonly from?: number }): JSX.Element => {
+export const Timeline = (): JSX.Element => {
   const session = useSession()
   const { depth: now, kind } = session.node.moment
   const [box, width, height] = useSize<HTMLDivElement>()
@@ -41,10 +40,10 @@ export const Timeline = ({ from = 0 }: { readonly from?: number }): JSX.Element 
   const room = Math.max(narrowest, width - left - 12)
   const size = Math.floor(room / narrowest)
   const all = columnsOf(
-    branch.slice(from),
+    branch,
     (node) => branch.length > size && node.moment.kind === "raft" && isRoutine(node.moment) && !flagOf(session, node)
   )
-  const columnAt = new Int32Array(branch.length).fill(-1)
+  const columnAt = new Uint32Array(branch.length)
   all.forEach(({ first, last }, n) => columnAt.fill(n, first.moment.depth, last.moment.depth + 1))
   const cursor = columnAt[now]!
   start.current = windowStart(start.current, cursor, size, all.length)
@@ -78,7 +77,7 @@ export const Timeline = ({ from = 0 }: { readonly from?: number }): JSX.Element 
           ))}
         </svg>
       </div>
-      <TimelineControls branch={branch} from={from} />
+      <TimelineControls branch={branch} />
     </section>
   )
 }

@@ -20,7 +20,7 @@ const Choice = (props: { label: string; name: string; nodes: ReadonlyArray<Node>
   </div>
 )
 
-export const TimelineControls = ({ branch, from }: { branch: ReadonlyArray<Node>; from: number }): JSX.Element => {
+export const TimelineControls = ({ branch }: { readonly branch: ReadonlyArray<Node> }): JSX.Element => {
   const { node, root, roots } = useSession()
   const fork = nearestFork(node)
   return (
@@ -31,7 +31,6 @@ export const TimelineControls = ({ branch, from }: { branch: ReadonlyArray<Node>
       <input
         type="range"
         aria-label="Step"
-        min={from}
         max={branch.length - 1}
         value={node.moment.depth}
         onInput={({ currentTarget }) => pauseAt(branch[currentTarget.valueAsNumber]!)}

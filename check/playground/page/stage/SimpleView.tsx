@@ -94,8 +94,7 @@ export const SimpleView = ({ scene }: { readonly scene: Scene }): JSX.Element =>
       <Area name="below">
         {isRaft && shown.has("history") && <ClientTimeline key={root} moment={m} hasStars={shown.has("stars")} />}
         {isRaft && shown.has("actions") && <Actions m={m} shown={shown} />}
-        {/* An earlier step belongs to another paragraph, which has no timeline. */}
-        {shown.has("timeline") && <Timeline from={Math.min(scene.since + 1, m.depth)} />}
+        {shown.has("timeline") && <Timeline />}
         {shown.has("code") && <WhyPanel />}
       </Area>
       <Area name="beside">

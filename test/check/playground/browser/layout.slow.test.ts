@@ -114,13 +114,14 @@ describe.skipIf(chromium === undefined)("the layout (needs Chromium)", () => {
 
   it("stays in the paragraph on the timeline when an earlier step is selected", async () => {
     const page = await open({ lesson: "02c-the-panels" })
-    await press(page, "Next", 4)
     const step = await page.innerText(".timeline h2")
     await page.locator(".timeline-column").first().click()
-    expect(await page.innerText(".lesson-caption")).toMatch(/^5 of 6/)
+    expect(await page.innerText(".lesson-caption")).toMatch(/^1 of 6/)
     expect(await page.innerText(".timeline h2")).not.toBe(step)
     await page.getByRole("slider").press("Home")
-    expect(await page.innerText(".lesson-caption")).toMatch(/^5 of 6/)
+    expect(await page.innerText(".lesson-caption")).toMatch(/^1 of 6/)
+    await press(page, "Next")
+    expect(await page.innerText(".timeline h2")).toBe(step)
   })
 
   it.each([

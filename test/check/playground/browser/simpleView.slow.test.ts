@@ -85,7 +85,7 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     const page = await open()
     await choose(page, "02c-the-panels")
     expect(await alongChapter(page, panels))
-      .toEqual(["cluster-logs", "cluster-messages", "figure2", "why", "timeline", "invariants"])
+      .toEqual(["timeline", "cluster-messages", "figure2", "why", "cluster-logs", "invariants"])
     await choose(page, "06a-figure-8")
     expect(await alongChapter(page, panels)).toEqual(Array.from({ length: 15 }, (_, n) => n === 5 ? "why" : ""))
   })
