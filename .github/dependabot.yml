@@ -15,8 +15,6 @@ updates:
       # The types follow the Node that the checkout runs with.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
-      - dependency-name: "node-*"
-        update-types: ["version-update:semver-major"]
   - package-ecosystem: npm
     directory: /.ci/stryker
     schedule:

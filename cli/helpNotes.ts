@@ -255,7 +255,7 @@ To write your own Raft, run lockstep drive --starter DIRECTORY. Then lockstep dr
 its stages in order, and stops at the first failure. An incomplete stage has the exit code 1.
 The fifth stage, sessions, grades store.ts. With --stage sessions, the store runs on the example's Raft.
 The sixth, shards, grades shards.ts, which needs no Raft. A directory without such a file lacks its stage.
-A DIRECTORY with Go files is a solution of the MIT lab (docs/check/your-lab.md), and needs Go 1.25.
+A DIRECTORY with Go files is a solution of the MIT lab (docs/check/your-lab.md), and needs Go 1.27.
 
 Verdicts and exit codes:
   0    passed: no rule is violated, apart from --ignore and --known; or no test of --check failed

@@ -1,7 +1,4 @@
-/**
- * Builds the package into dist/, without a shell. npm runs this with the user's Node, which may be as old as Node 20; the tools
- * run with the Node that comes with the dependencies.
- */
+/** Builds the package into dist/, without a shell. */
 import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -17,6 +14,11 @@ const run = (program, ...args) =>
   execFileSync(program, args, { stdio: ["ignore", 2, 2], timeout: 1_800_000, killSignal: "SIGKILL" })
 const copy = (path) => cpSync(path, `dist/${path}`, { recursive: true })
 
+if (parseInt(process.versions.node) < 26) {
+  console.error(`The build needs Node 26 or newer, and this is Node ${process.versions.node}`)
+  process.exit(1)
+}
+
 // `npm pack` in a fresh clone installs nothing.
 if (!existsSync("node_modules/.package-lock.json")) {
   if (!process.env.npm_config_user_agent?.startsWith("npm/")) {
@@ -26,14 +28,7 @@ if (!existsSync("node_modules/.package-lock.json")) {
   run(process.execPath, process.env.npm_execpath, "ci", "--ignore-scripts")
 }
 
-const node = Object.keys(JSON.parse(readFileSync(".ci/node/package.json", "utf8")).optionalDependencies)
-  .map((name) => `node_modules/${name}/bin/node${process.platform === "win32" ? ".exe" : ""}`)
-  .find((path) => existsSync(path)) ?? process.execPath
-if (node === process.execPath && parseInt(process.versions.node) < 24) {
-  console.error("The build needs Node 24 or newer, and npm has no package of it for this system: install it")
-  process.exit(1)
-}
-
+const node = process.execPath
 const tsc = "node_modules/typescript/bin/tsc"
 rmSync("dist", { recursive: true, force: true })
 run(node, tsc, "-p", "tsconfig.build.json")

@@ -24,10 +24,10 @@ jobs:
             && '[""]' || '["tests", "check"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 210
-    # .ci/run installs Debian's packages as root. Debian 12 has JDK 17, which compiled the embedded classes.
+    # .ci/run installs Debian's packages as root.
     # The init process reaps the servers that tests kill.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v5
@@ -37,6 +37,16 @@ jobs:
           persist-credentials: false
       - name: Let Git read the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install the JDK that compiled the embedded classes
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install Python, for the tests of the Python adapters
+        if: matrix.part == 'tests'
+        uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - name: Install Rust, for the tests of raft-rs
         if: matrix.part == 'tests'
         uses: dtolnay/rust-toolchain@stable
@@ -53,7 +63,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
     steps:
       - uses: actions/checkout@v5
         with:

@@ -13,7 +13,7 @@ export const file: string = join(root, "docs/learn/figure-2.md")
 
 const introduction = `# Figure 2: Raft on one page
 
-<!-- Generated from check/playground/figure2 by: npx node test/docs/figure2.ts -->
+<!-- Generated from check/playground/figure2 by: node test/docs/figure2.ts -->
 
 Figure 2 of the [Raft paper](https://raft.github.io/raft.pdf) sums up the algorithm: what a server stores, what it
 sends, and which rules it follows. This page says the same in other words.

@@ -10,7 +10,7 @@ export const file: string = join(root, "docs/learn/store-rules.md")
 
 const introduction = `# The store's rules on one page
 
-<!-- Generated from test/docs/storeRuleTexts.ts by: npx node test/docs/storeRules.ts -->
+<!-- Generated from test/docs/storeRuleTexts.ts by: node test/docs/storeRules.ts -->
 
 The comments in \`src/kv\`, \`src/shards\` and \`spec\` mark the store's rules with ids such as \`SKV.OneByOne\`. This page
 says what each id means, as [Figure 2](figure-2.md) does for Raft. Each rule links to its lines in the code and in the

@@ -167,12 +167,12 @@ class Passage {
     const back = new Flow(target, source, this, "back")
     this.#flows = [there, back]
     const close = () => this.close()
-    source.setNoDelay(true).on("data", (chunk) => {
+    source.setNoDelay(true).on("data", (chunk: Buffer) => {
       this.#findWire(chunk)
       there.receive(chunk)
     })
     source.on("end", () => there.end()).on("error", close)
-    target.setNoDelay(true).on("data", (chunk) => back.receive(chunk)).on("error", close).on("close", close)
+    target.setNoDelay(true).on("data", (chunk: Buffer) => back.receive(chunk)).on("error", close).on("close", close)
   }
 
   close(): void {

@@ -9,7 +9,6 @@ type Command = readonly [program: string, args: Array<string>]
  */
 export const javaCommand = (folder: string, args: ReadonlyArray<string>): Command => ["java", [
   "-XX:+UseParallelGC",
-  "-Dfile.encoding=UTF-8",
   "-Dstdout.encoding=UTF-8",
   `-Djava.io.tmpdir=${folder}`,
   // TLC recurses where the specification does. Java's default stack ends after a few hundred levels.

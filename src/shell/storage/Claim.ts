@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { DatabaseSync } from "./NodeSqlite.ts"
+import { DatabaseSync } from "node:sqlite"
 import type * as Scope from "effect/Scope"
 import { StorageError } from "../Storage.ts"
 import { holdSocket, isSocketHeld } from "./directorySocket.ts"

@@ -6,7 +6,7 @@
  */
 import * as fs from "node:fs"
 import * as path from "node:path"
-import { DatabaseSync } from "./NodeSqlite.ts"
+import { DatabaseSync } from "node:sqlite"
 import { crc32 } from "node:zlib"
 import type { Entry, Index, Snapshot } from "../../raft/Server.ts"
 import type { Fault, StorageRecord } from "../Storage.ts"

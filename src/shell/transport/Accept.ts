@@ -192,7 +192,7 @@ export const accept = Effect.fnUntraced(function*(
       for (const body of bodies) if (!over) take(from, body)
     }
 
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       if (over) return
       const bodies = splitter.push(chunk)
       if (typeof bodies === "string") return drop(bodies)

@@ -96,7 +96,7 @@ const told = async ({ cfg, tla }: { readonly tla: string; readonly cfg: string }
   }
 }
 
-describe.skipIf(!hasJava)(`A reused JVM${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`A reused JVM${hasJava ? "" : " (not run: no Java 25 or newer on the PATH)"}`, () => {
   test("gives the same result for each module as a fresh JVM, whatever it ran before", async () => {
     const all = []
     for (const each of cases()) all.push({ ...each, fresh: await told(each, false) })

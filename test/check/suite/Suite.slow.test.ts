@@ -59,7 +59,7 @@ test("a thread explores a model, and compares it with the pin that it is given",
   await run(threads.end)
 })
 
-describe.skipIf(!hasJava)(`the row of traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`the row of traces${hasJava ? "" : " (not run: no Java 25 or newer on the PATH)"}`, () => {
   test("fails with fewer events than it asks for, though TLC accepts them", async () => {
     const [name, text] = [...samples][0]!
     const row = await rowOf([Result.getOrThrow(readTrace(text, name))])

@@ -126,8 +126,8 @@ const buildWith = async (
 export const buildLab = async (lab: Lab, scratch: string, signal?: AbortSignal): Promise<Built> => {
   const execute = executor(signal)
   const { ok, output } = await execute(["go", "version"], scratch)
-  if (!ok || Number(/go1\.(\d+)/.exec(output)?.[1]) < 25) {
-    throw new MissingGo(`a lab needs Go 1.25 or later on the PATH${ok ? `, not ${output}` : ""}`)
+  if (!ok || Number(/go1\.(\d+)/.exec(output)?.[1]) < 27) {
+    throw new MissingGo(`a lab needs Go 1.27 or later on the PATH${ok ? `, not ${output}` : ""}`)
   }
   const toolchain = await toolchainOf(lab, scratch, execute)
   const own = join(lab.directory, stateFile)

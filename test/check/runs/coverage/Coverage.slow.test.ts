@@ -40,7 +40,7 @@ Spec == Init /\\ [][Next]_<<x, y>>
 ====
 `
 
-describe.skipIf(!hasJava)(`guards${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`guards${hasJava ? "" : " (not run: no Java 25 or newer on the PATH)"}`, () => {
   let jar = ""
   const dir = temporaryDirectory()
   beforeAll(async () => {

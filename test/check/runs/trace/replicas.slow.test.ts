@@ -53,7 +53,7 @@ describe("the trace of a leader that crashes with entries that it has sent but n
   })
 
   test.skipIf(!hasJava)(
-    `is accepted by TLC${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`,
+    `is accepted by TLC${hasJava ? "" : " (not run: no Java 25 or newer on the PATH)"}`,
     async () => {
       const validation = Effect.flatMap(projectJar, (jar) => validateTraces([trace], { jar }))
       const { verdicts } = await Effect.runPromise(Effect.provide(validation, NodeServices.layer))

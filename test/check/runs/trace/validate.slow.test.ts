@@ -19,7 +19,7 @@ import { hasJava } from "../../../support/hasJava.ts"
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
 
-describe.skipIf(!hasJava)(`TLC validates traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`TLC validates traces${hasJava ? "" : " (not run: no Java 25 or newer on the PATH)"}`, () => {
   let jar: string
   beforeAll(async () => {
     jar = await run(findJar())

@@ -46,14 +46,14 @@ ${definitions}
   }))
 }
 
-test.skipIf(!javac.startsWith("javac 17"))(
-  "the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 17)",
+test.skipIf(!javac.startsWith("javac 25"))(
+  "the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 25)",
   async () => {
     const jar = await run(findJar())
     for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
       execFileSync("javac", [
         "--release",
-        "11",
+        "25",
         "-g:none",
         "-cp",
         jar,

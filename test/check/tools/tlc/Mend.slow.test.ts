@@ -42,10 +42,10 @@ Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop \/ ~EndsHold`,
   "INIT Init NEXT Next INVARIANT Wrong"
 )
 
-test.skipIf(!javac.startsWith("javac 17"))(
-  "the shipped classes are those of their sources (needs javac 17)",
+test.skipIf(!javac.startsWith("javac 25"))(
+  "the shipped classes are those of their sources (needs javac 25)",
   async () => {
-    const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
+    const options = ["-J-XX:TieredStopAtLevel=1", "--release", "25", "-g:none", "-XDstringConcat=inline"]
     const sources = ["Mend", "Patcher", "distributed/MendDistributed"]
       .map((name) => join(import.meta.dirname, `../../../../check/tools/tlc/${name}.java`))
     execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", directory, ...sources])

@@ -36,13 +36,13 @@ const fresh = (name: string) => {
 describe("finding Java and the jar", () => {
   test("without java on the path the error is NoJava", async () => {
     expect(await failure(findJava({ PATH: fresh("empty-path") })))
-      .toBe("NoJava: no Java found: TLC needs Java 11 or newer on the PATH")
+      .toBe("NoJava: no Java found: TLC needs Java 25 or newer on the PATH")
   })
 
   test("an old Java is named", async () => {
     const bin = fresh("old-java")
     writeFileSync(join(bin, "java"), "#!/bin/sh\necho 'openjdk version \"1.8.0_402\"' >&2\n", { mode: 0o755 })
-    expect(await failure(findJava({ PATH: bin }))).toBe("JavaTooOld: Java 8 is too old: TLC needs Java 11 or newer")
+    expect(await failure(findJava({ PATH: bin }))).toBe("JavaTooOld: Java 8 is too old: TLC needs Java 25 or newer")
   })
 
   test("$TLA2TOOLS_JAR without TLC, or no file, is refused", async () => {
@@ -102,7 +102,7 @@ describe("finding Java and the jar", () => {
 const version = await run(Effect.result(findJava()))
 const java = Result.isSuccess(version)
 
-describe.skipIf(!java)(`running TLC${java ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!java)(`running TLC${java ? "" : " (not run: no Java 25 or newer on the PATH)"}`, () => {
   let jar = ""
   beforeAll(async () => {
     jar = await run(findJar())

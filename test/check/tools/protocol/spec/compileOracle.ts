@@ -11,7 +11,7 @@ const spec = join(import.meta.dirname, "../../../../../check/tools/protocol/spec
 export const compileOracle = async () => {
   const out = temporaryDirectory()
   // String concatenation by invokedynamic would add to the JVM's start-up time.
-  const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
+  const options = ["-J-XX:TieredStopAtLevel=1", "--release", "25", "-g:none", "-XDstringConcat=inline"]
   const sources = globSync(join(spec, "java/*.java")).sort()
   execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", out, ...sources], { stdio: "inherit" })
   const classes = globSync(join(out, "**/*.class")).sort()

@@ -42,8 +42,8 @@ const opened = (file, options = {}) => {
   return it
 }
 
-test.skipIf(!javac.startsWith("javac 17"))(
-  "the shipped classes are those of the sources (needs javac 17)",
+test.skipIf(!javac.startsWith("javac 25"))(
+  "the shipped classes are those of the sources (needs javac 25)",
   async () => {
     const shipped = Object.entries(oracleClasses).map(([name, text]) => [name, text.replaceAll("\n", "")])
     expect(Object.fromEntries(shipped)).toEqual(await compileOracle())

@@ -36,11 +36,11 @@ const listeners = (port: number): ReadonlyArray<string> =>
 
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
-test.skipIf(!javac.startsWith("javac 17"))(
-  "the classes are those of their sources (needs the compiler that made them, javac 17)",
+test.skipIf(!javac.startsWith("javac 25"))(
+  "the classes are those of their sources (needs the compiler that made them, javac 25)",
   async () => {
     const sources = ["ListenOn", "ExportedSet"].map((name) => join(root, `check/tools/tlc/distributed/${name}.java`))
-    execFileSync("javac", ["--release", "11", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
+    execFileSync("javac", ["--release", "25", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
     expect(readFileSync(join(dir, "ExportedSet.class")).equals(exportedSetClass)).toBe(true)
     expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
   }
