@@ -28,10 +28,11 @@ export const own: Plan = { row: "1,000, a prefix each", clients: 64, watchers: 1
 export const shared: Plan = { row: "1,000, one prefix", clients: 64, watchers: 1000 }
 
 /** The loads that run before anything counts, with their seconds: V8 compiles the hot code meanwhile. */
-const warmUp: ReadonlyArray<readonly [Plan, number]> = [[none, 4], [own, 3], [
-  { ...shared, clients: 1, watchers: 3 },
-  5
-]]
+const warmUp: ReadonlyArray<readonly [Plan, number]> = [
+  [none, 4],
+  [own, 3],
+  [{ ...shared, clients: 1, watchers: 3 }, 5]
+]
 
 const figureNames = [
   "perSecond",

@@ -69,8 +69,11 @@ const tests: Readonly<Record<string, Test>> = {
       repeat(150, () =>
         chance(0.5)
           ? insert(client, "enqueue", (redis, job) => redis.rpush(`jobs${priorityOf(job)}`, job))
-          : client("dequeue", null, async (redis) =>
-            numberOf((await redis.lmpop(3, "jobs0", "jobs1", "jobs2", "LEFT"))?.[1][0])))
+          : client(
+            "dequeue",
+            null,
+            async (redis) => numberOf((await redis.lmpop(3, "jobs0", "jobs1", "jobs2", "LEFT"))?.[1][0])
+          ))
     )),
 
   // The fault: late in the test, one client returns the list that it has cached 20 turns earlier.

@@ -43,7 +43,7 @@ export const paxos = (
   const isChosen = (s: State, value: string): boolean =>
     ballots.some((ballot) =>
       2 * [...s.msgs].filter((m) => m.type === "accept" && m.ballot === ballot && m.value === value).length
-        > acceptors.length
+      > acceptors.length
     )
   return {
     init: [{

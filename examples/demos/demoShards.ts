@@ -171,11 +171,10 @@ const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, wri
           if (some.length === 0) return []
           const bar = { from: 1000 * n, to: 1000 * (n + 1), look: "answered", facts: [] }
           const longest = Math.max(...some.map(({ from, to }) => to - from))
-          return [{ ...bar, lane: shards + 1, label: String(some.length) }, {
-            ...bar,
-            lane: shards + 2,
-            label: longest.toFixed(0)
-          }]
+          return [
+            { ...bar, lane: shards + 1, label: String(some.length) },
+            { ...bar, lane: shards + 2, label: longest.toFixed(0) }
+          ]
         })
       ]
     }]

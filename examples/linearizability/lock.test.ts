@@ -24,10 +24,11 @@ const startService = () => {
 test("an owner releases the lock that it took without a reply", async () => {
   const [recorder, connect] = [new Recorder(), startService()]
   const client = (owner: string) =>
-    recorder.wrap(connect(owner), {
-      tryacquire: () => ({ op: "tryacquire", key: "job" }),
-      release: () => ({ op: "release", key: "job" })
-    }, { keepsNumber: true })
+    recorder.wrap(
+      connect(owner),
+      { tryacquire: () => ({ op: "tryacquire", key: "job" }), release: () => ({ op: "release", key: "job" }) },
+      { keepsNumber: true }
+    )
   const [first, second] = [client("first"), client("second")]
   await expect(first.tryacquire()).rejects.toThrow("timeout")
   expect([await second.tryacquire(), await first.release(), await second.tryacquire()]).toEqual([false, true, true])

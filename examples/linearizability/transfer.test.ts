@@ -8,13 +8,16 @@ interface Transfer {
   amount: number
 }
 
-const accounts = sequential({ anna: 10, bob: 0 }, {
-  transfer: (all, { amount, from, to }: Transfer) => {
-    const debited = { ...all, [from]: all[from] - amount }
-    return [{ ...debited, [to]: debited[to] + amount }, null]
-  },
-  balances: (all) => [all, all]
-})
+const accounts = sequential(
+  { anna: 10, bob: 0 },
+  {
+    transfer: (all, { amount, from, to }: Transfer) => {
+      const debited = { ...all, [from]: all[from] - amount }
+      return [{ ...debited, [to]: debited[to] + amount }, null]
+    },
+    balances: (all) => [all, all]
+  }
+)
 
 test("a read between the two halves of a transfer is a violation", async () => {
   const stored = { anna: 10, bob: 0 }

@@ -88,8 +88,11 @@ export const reservations = (
     const take = (part: ReadonlyArray<string>, how: Reservation["step"]): Effect.Effect<unknown, unknown> =>
       Effect.map(execute(stepOn(part, { step: how, id }), deadline), () => granted.add(part))
     const release = (some: ReadonlyArray<ReadonlyArray<string>>, until: number): Effect.Effect<void> =>
-      Effect.forEach(some.filter((part) => granted.delete(part)), ([key]) =>
-        Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), concurrently)
+      Effect.forEach(
+        some.filter((part) => granted.delete(part)),
+        ([key]) => Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)),
+        concurrently
+      )
     const releaseAll = Effect.suspend(() =>
       startDetachedTask(release(parts, deadline + releaseTimeoutMs), "release of a reservation", {
         startImmediately: true
@@ -100,11 +103,8 @@ export const reservations = (
     // arises.
     const reserveAll = Effect.gen(function*() {
       if (parts.length > 1)
-        yield* Effect.forEach(parts, (part) =>
-          Effect.ignore(take(part, `try-${step}`)), concurrently)
-      const first = parts.findIndex((part) =>
-        !granted.has(part)
-      )
+        yield* Effect.forEach(parts, (part) => Effect.ignore(take(part, `try-${step}`)), concurrently)
+      const first = parts.findIndex((part) => !granted.has(part))
       if (first < 0) return
       yield* release(parts.slice(first), deadline)
       for (const part of parts.slice(first)) yield* take(part, step)

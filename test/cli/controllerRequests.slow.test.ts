@@ -61,10 +61,12 @@ test("the command fails at once if no server has an http address", async () => {
 })
 
 test("a request is retried after replies that say that it had no effect", async () => {
-  const found = await admin("join 2", { type: "notDone", reason: "busy" }, { type: "notLeader", leader: null }, {
-    type: "done",
-    config
-  })
+  const found = await admin(
+    "join 2",
+    { type: "notDone", reason: "busy" },
+    { type: "notLeader", leader: null },
+    { type: "done", config }
+  )
   expect(found).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^configuration 3\n/) })
   expect(found.wishes).toEqual(Array.from({ length: 3 }, () => 'POST /wish {"type":"join","groups":[2]}'))
 })

@@ -142,14 +142,15 @@ test.each([["SIGTERM", 143], ["a lost lock", 1], ["SIGKILL", null]] as const)(
 )
 
 /** A program that appends `a` to the file while it works. It runs `onSignal` on SIGTERM, and ends within a minute. */
-const worker = (file: string, onSignal: string): string =>
-  `const write = (text) => fs.appendFileSync(${JSON.stringify(file)}, text)
+const worker = (
+  file: string,
+  onSignal: string
+): string => `const write = (text) => fs.appendFileSync(${JSON.stringify(file)}, text)
     process.on("SIGTERM", () => { write("T"); ${onSignal} })
     setInterval(() => write("a"), 20); setTimeout(() => process.exit(), 60_000)`
 
 /** As with `docker run`, the worker is outside the process group, and gets only the signals that the command forwards. */
-const forwarding = (program: string): string =>
-  `const options = { detached: true, stdio: "inherit" }
+const forwarding = (program: string): string => `const options = { detached: true, stdio: "inherit" }
     process.on("SIGTERM", () => worker.kill())
     const worker = child_process.spawn(process.execPath, ["-e", ${JSON.stringify(program)}], options)`
 

@@ -28,12 +28,10 @@ const transaction = (
   process,
   type,
   ...value
-) => [{ type: "invoke", process, f: "txn", value: value.map(([f, key, v]) => [f, key, f === "r" ? null : v]) }, {
-  type,
-  process,
-  f: "txn",
-  value
-}]
+) => [
+  { type: "invoke", process, f: "txn", value: value.map(([f, key, v]) => [f, key, f === "r" ? null : v]) },
+  { type, process, f: "txn", value }
+]
 const stale = (
   more
 ) => [call(1, "put", "a", null, 0, 1), call(1, "put", "b", null, 2, 3), call(2, "get", null, "a", 50, 51, more)]

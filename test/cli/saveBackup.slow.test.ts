@@ -167,8 +167,11 @@ test("a backup that exceeds the heap is undecided and kept aside; a large one th
   const [node, ...args] = lockstep("admin", "backup", file, "--json", ...flags)
   const backUp = () =>
     new Promise<readonly [unknown, string]>((resolve) => {
-      execFile(node!, ["--max-old-space-size=64", ...args], (error, stdout, stderr) =>
-        resolve([error?.code ?? 0, stdout + stderr]))
+      execFile(
+        node!,
+        ["--max-old-space-size=64", ...args],
+        (error, stdout, stderr) => resolve([error?.code ?? 0, stdout + stderr])
+      )
     })
   expect(await backUp()).toEqual([
     3,

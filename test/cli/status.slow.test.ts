@@ -29,10 +29,10 @@ test("when no server replies, the status says that the cluster file may be out o
 })
 
 test("a server that waits to be added is not mistaken for one that has lost its disk", () => {
-  const servers = [{ id: "s1", answer: status }, {
-    id: "s4",
-    answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] }
-  }] as const
+  const servers = [
+    { id: "s1", answer: status },
+    { id: "s4", answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] } }
+  ] as const
   expect(statusOf({ servers, configuration: status.configuration }).text)
     .toContain("s4 has a new disk, and waits until it is added to the cluster: lockstep admin add s4\n")
 })

@@ -25,12 +25,11 @@ const command = (args: string): string => `INFO  jepsen.core - Command line:\nle
 
 const staleCounter: Operations = [[0, "add", "7", "7"], [1, "read", "nil", "0"], [1, "read", "nil", "7"]]
 const staleSet: Operations = [[0, "add", "7", "7"], [1, "read", "nil", "[]"], [1, "read", "nil", "[7]"]]
-const staleRegister: Operations = [[0, "txn", "[[:w 1 4]]", "[[:w 1 4]]"], [1, "txn", "[[:r 1 nil]]", "[[:r 1 nil]]"], [
-  1,
-  "txn",
-  "[[:r 1 nil]]",
-  "[[:r 1 4]]"
-]]
+const staleRegister: Operations = [
+  [0, "txn", "[[:w 1 4]]", "[[:w 1 4]]"],
+  [1, "txn", "[[:r 1 nil]]", "[[:r 1 nil]]"],
+  [1, "txn", "[[:r 1 nil]]", "[[:r 1 4]]"]
+]
 const echoed = (reply: string): Operations => [[0, "echo", '"hi"', `{:type "echo_ok", :echo "${reply}"}`]]
 
 const newStore = (): string => mkdtempSync(join(root, "store-"))
@@ -161,9 +160,11 @@ test("a run that cannot be read has its own line, hides no other, and is no pass
   expect(text!.split("\n").slice(4)).toEqual([expect.stringMatching(/^4 runs: 1 ok, 1 illegal, 1 unknown, 1 refused;/)])
 })
 
-test.each<Record<string, string>>([{ "test.jepsen": "JEPSEN" }, { "jepsen.log": "" }, {
-  "jepsen.log": command("-w echo")
-}])("a run without a history is undecided (%#)", async (files) => {
+test.each<Record<string, string>>([
+  { "test.jepsen": "JEPSEN" },
+  { "jepsen.log": "" },
+  { "jepsen.log": command("-w echo") }
+])("a run without a history is undecided (%#)", async (files) => {
   expect((await verify(addRun(newStore(), "echo", files))).ending).toBe("undecided")
 })
 

@@ -80,9 +80,9 @@ test("commands run as if lockstep were installed", async () => {
     "```sh exits=0,2\nlockstep models --json | grep -c election\nlockstep explore nothing\n```\n"
   )
   const lines = commandLines(block!)
-  expect(lines).toEqual([{ command: "lockstep models --json | grep -c election", status: 0 }, {
-    command: "lockstep explore nothing",
-    status: 2
-  }])
+  expect(lines).toEqual([
+    { command: "lockstep models --json | grep -c election", status: 0 },
+    { command: "lockstep explore nothing", status: 2 }
+  ])
   for (const line of lines) expect((await runCommand(line)).status).toBe(line.status)
 })

@@ -24,10 +24,10 @@ export const replica: Section = {
     const { rounds, seconds, warmUp } = paceOf(quick)
     const { many, one } = await measureCounters(rounds, 1000 * seconds, 8000 * warmUp)
     return {
-      ...tableOf(["load", "hashicorp/raft, commands/s", "Lockstep", "ratio", "p99, ms", "CPU a command, µs"], [
-        rowOf("1 submitter", one),
-        rowOf("64 submitters", many)
-      ]),
+      ...tableOf(
+        ["load", "hashicorp/raft, commands/s", "Lockstep", "ratio", "p99, ms", "CPU a command, µs"],
+        [rowOf("1 submitter", one), rowOf("64 submitters", many)]
+      ),
       versions: ["hashicorp/raft", "raft-boltdb/v2"].map((name) =>
         `${name} ${requiredVersion("replica/hashicorp", name)}`
       )

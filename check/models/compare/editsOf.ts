@@ -104,10 +104,13 @@ export const editsOf = (spec: ModelSpec): Edits => {
     case "clocks":
       return {
         ...worldEdits(spec, "ElectionTimeout", "Drift", "End"),
-        conditions: [["Drift >= 1", "Drift must be at least 1."], [
-          "Settings.lease <= ElectionTimeout - 2 * Drift",
-          "The lease in MCSettings must be at most ElectionTimeout - 2 * Drift."
-        ]]
+        conditions: [
+          ["Drift >= 1", "Drift must be at least 1."],
+          [
+            "Settings.lease <= ElectionTimeout - 2 * Drift",
+            "The lease in MCSettings must be at most ElectionTimeout - 2 * Drift."
+          ]
+        ]
       }
     case "identity":
       return {

@@ -60,11 +60,15 @@ export const defineIdentity = (spec: IdentitySpec, actions: typeof Actions = Act
     sometimes,
     // TLC gets every move, because the specification has its own guard, the constant `Restless`.
     module: (outline) =>
-      tlcModule(spec, { ...outline, moves }, {
-        extends: "Identity",
-        constants: { Server: stringSet(servers), Restless: stringSet(spec.restless), Restored: toTla(spec.restored) },
-        defined: { Budgets: toTla(spec.left) }
-      }),
+      tlcModule(
+        spec,
+        { ...outline, moves },
+        {
+          extends: "Identity",
+          constants: { Server: stringSet(servers), Restless: stringSet(spec.restless), Restored: toTla(spec.restored) },
+          defined: { Budgets: toTla(spec.left) }
+        }
+      ),
     decode,
     lines
   }

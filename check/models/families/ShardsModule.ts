@@ -58,17 +58,17 @@ EXTENDS ${module}, TLC
 MCOperation == [${clients.map((c) => `${c} |-> {${operations[c]!.map(toTla).join(", ")}}`).join(", ")}]
 MCShardOf == ${toTla(shardOf)}
 MCLockOf == ${
-      toTla(Object.fromEntries(Object.keys(shardOf).map((key) => [key, lockOf(key) in shardOf ? lockOf(key) : key])))
-    }
+  toTla(Object.fromEntries(Object.keys(shardOf).map((key) => [key, lockOf(key) in shardOf ? lockOf(key) : key])))
+}
 MCPlan == <<
 ${plan.map((possible) => `  {${possible.map(toTla).join(",\n   ")}}`).join(",\n")}>>
 MCRoot == ${tlaOfWorld(spec, root)}
 ${
-      nextOf([
-        ...clients.map((id) => ({ id, actions: named("client") })),
-        ...ids.map((id) => ({ id, actions: named("group") }))
-      ])
-    }====
+  nextOf([
+    ...clients.map((id) => ({ id, actions: named("client") })),
+    ...ids.map((id) => ({ id, actions: named("group") }))
+  ])
+}====
 `),
     cfg: withNames(`SPECIFICATION MCSpec
 CONSTANTS

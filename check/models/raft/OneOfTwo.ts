@@ -29,7 +29,8 @@ const LacksNothing: Property = {
   holds: ({ actors, ghost: { committed }, left }) =>
     left["alone"] === 0
     || actors.every((s) =>
-      !IsIndispensable(s) || committed.every(({ entry }, n) =>
+      !IsIndispensable(s)
+      || committed.every(({ entry }, n) =>
         n < s.log.lastIncludedIndex || (n < lastIndex(s.log) && sameEntry(entryAt(s.log, n + 1), entry))
       )
     )

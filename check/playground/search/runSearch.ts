@@ -134,11 +134,14 @@ export const runSearch = async (
     // The rules that make the initial state are checked with it. Those of the opening run on one path only.
     if (spec !== undefined) await cover(() => modelOfRun({ ...spec, root: [] }))
     const [space, result] = await cover(() =>
-      explored({ ...whole, model }, {
-        memory: memory ?? memoryLimits[isSample ? "sample" : isAsListed ? "model" : "moment"],
-        progressInterval: 100,
-        onProgress: ({ level, states }) => report([...explorations, now(states, level, "running")])
-      })
+      explored(
+        { ...whole, model },
+        {
+          memory: memory ?? memoryLimits[isSample ? "sample" : isAsListed ? "model" : "moment"],
+          progressInterval: 100,
+          onProgress: ({ level, states }) => report([...explorations, now(states, level, "running")])
+        }
+      )
     )
     const { complete, depth, distinct, violations } = result
     // An opening, or a restart that prepares the search, has steps that the explorer has not seen.

@@ -53,12 +53,17 @@ const task = (t: Controller.Task): Value => ({ ...t, wish: changeValue(t.wish), 
 
 export const runController = (caller: Caller, draw: Draw, shards: number): void => {
   const scope = { module: "Controller", constants: { Shards: () => shards } }
-  const rules = rulesOf(caller, scope, { ...Configs, ...Controller }, {
-    InitConfig: [[omitted], configValue],
-    Begin: [[changeValue, configValue], task],
-    Wanted: [[task], optional(operation)],
-    Step: [[task, event], task]
-  })
+  const rules = rulesOf(
+    caller,
+    scope,
+    { ...Configs, ...Controller },
+    {
+      InitConfig: [[omitted], configValue],
+      Begin: [[changeValue, configValue], task],
+      Wanted: [[task], optional(operation)],
+      Step: [[task, event], task]
+    }
+  )
   const configs = [rules.InitConfig(shards)]
   const replyTo = ({ known, phase }: Controller.Task): Controller.TaskEvent => {
     if (draw.percent(10)) return { type: draw.of(["failure", "timeout"] as const) }

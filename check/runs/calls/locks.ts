@@ -35,18 +35,23 @@ const swap = (s: Swap): Value => ({
 export const runLocks = (caller: Caller, draw: Draw): void => {
   const lease = draw.between(1, 60_000)
   const constants = { Lease: () => lease, tokenRange: () => Locks.tokenRange }
-  const rules = rulesOf(caller, { module: "LockRules", constants }, { ...Locks, ...Epochs }, {
-    TakeAbove: [[omitted, stored, plain, omitted], swap],
-    Claims: [[omitted, plain, stored, plain, omitted], (all) => all.map((one) => ({ ...one, swap: swap(one.swap) }))],
-    Renew: [[omitted, plain, omitted], swap],
-    Release: [[omitted, plain], swap],
-    counterFloor: [[plain], plain],
-    ephemeralToken: [[plain, plain], plain],
-    TakeEphemeral: [[omitted, stored, plain, omitted, omitted], swap],
-    Reserve: [[omitted, plain, omitted], swap],
-    Confirm: [[omitted, plain, plain, omitted], swap],
-    Guarded: [[omitted, plain, swap], swap]
-  })
+  const rules = rulesOf(
+    caller,
+    { module: "LockRules", constants },
+    { ...Locks, ...Epochs },
+    {
+      TakeAbove: [[omitted, stored, plain, omitted], swap],
+      Claims: [[omitted, plain, stored, plain, omitted], (all) => all.map((one) => ({ ...one, swap: swap(one.swap) }))],
+      Renew: [[omitted, plain, omitted], swap],
+      Release: [[omitted, plain], swap],
+      counterFloor: [[plain], plain],
+      ephemeralToken: [[plain, plain], plain],
+      TakeEphemeral: [[omitted, stored, plain, omitted, omitted], swap],
+      Reserve: [[omitted, plain, omitted], swap],
+      Confirm: [[omitted, plain, plain, omitted], swap],
+      Guarded: [[omitted, plain, swap], swap]
+    }
+  )
   for (const limit of [0, Locks.tokenRange / 10, Locks.tokenRange, 100 * unixMs]) {
     const epoch = Math.max(0, draw.near(limit))
     const greatest = draw.percent(25) ? null : `${Math.max(1, draw.near(limit))}`

@@ -21,16 +21,21 @@ const store = (kv: object): Value => kvValue(kv as Sessions.KV)
 const applied = (a: Sessions.Applied): Value => ({ ...a, kv: kvValue(a.kv) })
 
 export const runStore = (caller: Caller, draw: Draw): void => {
-  const rules = rulesOf(caller, scope, { ...Sessions, ...Epochs, given, keysOf }, {
-    apply: [[store, plain, plain], applied],
-    Execute: [[store, plain], applied],
-    Reading: [[store, plain], plain],
-    BeginEpoch: [[store, plain, plain], store],
-    epochAt: [[plain], plain],
-    readValue: [[store, plain], plain],
-    given: [[dataValue, plain], setOf],
-    keysOf: [[plain], setOf]
-  })
+  const rules = rulesOf(
+    caller,
+    scope,
+    { ...Sessions, ...Epochs, given, keysOf },
+    {
+      apply: [[store, plain, plain], applied],
+      Execute: [[store, plain], applied],
+      Reading: [[store, plain], plain],
+      BeginEpoch: [[store, plain, plain], store],
+      epochAt: [[plain], plain],
+      readValue: [[store, plain], plain],
+      given: [[dataValue, plain], setOf],
+      keysOf: [[plain], setOf]
+    }
+  )
   let kv = Sessions.InitKV
   for (let index = 1; index <= 60; index++) {
     if (draw.percent(4)) kv = rules.BeginEpoch(kv, index, draw.of([anyEpoch(draw), rules.epochAt(timeFor(draw, kv))]))

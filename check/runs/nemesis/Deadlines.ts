@@ -52,8 +52,10 @@ export const keepsTime = (asked: Effect.Effect<unknown>): Effect.Effect<boolean>
   const look = (inTime: number): Effect.Effect<boolean> =>
     inTime === inRow
       ? Effect.succeed(true)
-      : Effect.flatMap(Effect.timed(Effect.andThen(Effect.sleep(interval), asked)), ([took]) =>
-        look(Duration.toMillis(took) < interval + soon ? inTime + 1 : 0))
+      : Effect.flatMap(
+        Effect.timed(Effect.andThen(Effect.sleep(interval), asked)),
+        ([took]) => look(Duration.toMillis(took) < interval + soon ? inTime + 1 : 0)
+      )
   return Effect.timeoutOrElse(look(0), { duration: patience, orElse: () => Effect.succeed(false) })
 }
 

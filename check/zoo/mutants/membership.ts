@@ -81,10 +81,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     title: "joint consensus needs a majority of C_new only",
     edits: [{ ...majorities, to: majorities.from.replace(".voters.every", ".voters.slice(-1).every") }],
     spec: [{ ...specMajorities, to: specMajorities.from.replace("DOMAIN voters :", "{Len(voters)} :") }],
-    expected: [{ model: "one-to-three", name: "CommittedIsDurable" }, {
-      model: "zoo-two-majorities",
-      name: "ElectionSafety"
-    }]
+    expected: [
+      { model: "one-to-three", name: "CommittedIsDurable" },
+      { model: "zoo-two-majorities", name: "ElectionSafety" }
+    ]
   },
   {
     id: "M01c",
@@ -177,10 +177,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     title: "a leader makes a single-server change before it has committed an entry of its term (the bug of 2015)",
     edits: [single],
     spec: [specSingle],
-    expected: [{ model: "zoo-two-removals", name: "LeaderCompleteness" }, {
-      model: "one-to-three",
-      name: "ChangesAreJoint"
-    }]
+    expected: [
+      { model: "zoo-two-removals", name: "LeaderCompleteness" },
+      { model: "one-to-three", name: "ChangesAreJoint" }
+    ]
   },
   {
     id: "M06",
@@ -191,10 +191,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       ...specMajorities,
       to: specMajorities.from.replace("ids \\cap voters[n]", "ids \\cap (voters[n] \\cup {s.id})")
     }],
-    expected: [{ model: "leader-leaves", name: "CommittedIsDurable" }, {
-      model: "three-to-one",
-      name: "LeaderCompleteness"
-    }]
+    expected: [
+      { model: "leader-leaves", name: "CommittedIsDurable" },
+      { model: "three-to-one", name: "LeaderCompleteness" }
+    ]
   },
   {
     id: "M07",
@@ -246,10 +246,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       to: `IF s.role # "leader" \\/ (Len(now.voters) = 1 /\\ ~ ConfigurationIsCommitted(s)) THEN None ELSE
      IF Len`
     }],
-    expected: [{ model: "leader-leaves", name: "OneChangeAtATime" }, {
-      model: "three-to-one",
-      name: "LeaderCompleteness"
-    }]
+    expected: [
+      { model: "leader-leaves", name: "OneChangeAtATime" },
+      { model: "three-to-one", name: "LeaderCompleteness" }
+    ]
   },
   {
     id: "M14",

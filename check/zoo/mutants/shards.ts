@@ -96,10 +96,10 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "a group applies the next configuration before its incoming shards have arrived",
     edits: [{ ...turn, to: "if (config.num !== g.config.num + 1)" }],
     spec: [{ ...specTurn, to: "config.num # g.config.num + 1" }],
-    expected: [{ model: "shards-there-and-back", name: "RefinesKV" }, {
-      model: "shards-there-and-back",
-      name: "HasOnlyItsOwn"
-    }]
+    expected: [
+      { model: "shards-there-and-back", name: "RefinesKV" },
+      { model: "shards-there-and-back", name: "HasOnlyItsOwn" }
+    ]
   },
   {
     id: "G04",

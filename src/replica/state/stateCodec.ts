@@ -72,12 +72,15 @@ function* hashOfLines(lines: Iterable<string>): Sliced<string> {
 function* read<State>(ast: Step["ast"], parts: Iterable<string>, mayDrop?: () => boolean): Sliced<State> {
   const value = yield* parse(parts[Symbol.iterator]())
   const dropsFields = mayDrop?.() ?? false
-  const reading = walk({ ast, value }, {
-    shapeOf: (part, tree) => isUnfit(tree as Tree) ? unfitShape : shapeOf(part),
-    leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
-    branch: (shape, tree) => shape.read(tree as Tree, dropsFields),
-    isFull: () => false
-  })
+  const reading = walk(
+    { ast, value },
+    {
+      shapeOf: (part, tree) => isUnfit(tree as Tree) ? unfitShape : shapeOf(part),
+      leaf: (shape, tree) => accepted(shape, unlabelled(tree as Tree)),
+      branch: (shape, tree) => shape.read(tree as Tree, dropsFields),
+      isFull: () => false
+    }
+  )
   return (yield* explained("the stored state", reading)) as State
 }
 

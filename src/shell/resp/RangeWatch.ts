@@ -77,15 +77,18 @@ export class RangeWatch {
     return Effect.callback((resume) => {
       this.close()
       let isOpen = false
-      this.#handle = watch({ ...this.#range, lists: false }, {
-        send: (part) => {
-          if (isOpen) return this.#sink.send(part)
-          isOpen = part.isLast
-          if (isOpen) resume(Effect.succeed({ type: "replied", reply: true }))
-          return true
-        },
-        end: (answer) => isOpen ? this.#sink.end(answer) : resume(Effect.succeed(answer))
-      })
+      this.#handle = watch(
+        { ...this.#range, lists: false },
+        {
+          send: (part) => {
+            if (isOpen) return this.#sink.send(part)
+            isOpen = part.isLast
+            if (isOpen) resume(Effect.succeed({ type: "replied", reply: true }))
+            return true
+          },
+          end: (answer) => isOpen ? this.#sink.end(answer) : resume(Effect.succeed(answer))
+        }
+      )
       return Effect.sync(() => this.close())
     })
   }

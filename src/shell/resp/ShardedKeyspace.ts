@@ -27,10 +27,12 @@ const presentAmong = (
   keys: ReadonlyArray<Bytes>
 ): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
   Effect.map(
-    Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / keysPerRead)).values(), (some) =>
-      Effect.map(gateway.read(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
-    (found) =>
-      found.flat()
+    Effect.forEach(
+      Map.groupBy(keys, (_, n) => Math.floor(n / keysPerRead)).values(),
+      (some) => Effect.map(gateway.read(some), (values) => some.filter((_, n) => values[n] !== null)),
+      { concurrency: 16 }
+    ),
+    (found) => found.flat()
   )
 
 /**

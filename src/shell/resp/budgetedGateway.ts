@@ -77,11 +77,16 @@ export const withBudgetedReads = (gateway: Access, budget: ByteBudget, now: () =
       const attempt = (leftMs: number, pauseMs: number): Effect.Effect<Values, Refusal> =>
         Effect.suspend(() => {
           const deadline = now() + leftMs
-          return Effect.catch(metered(budget, read(keys, leftMs, mode)), (refusal) =>
-            refusal.message.includes(isOverBudget) && now() + pauseMs < deadline
-              ? Effect.flatMap(Random.nextBetween(0, pauseMs), (ms) =>
-                Effect.delay(attempt(deadline - now() - ms, 2 * pauseMs), ms))
-              : Effect.fail(refusal))
+          return Effect.catch(
+            metered(budget, read(keys, leftMs, mode)),
+            (refusal) =>
+              refusal.message.includes(isOverBudget) && now() + pauseMs < deadline
+                ? Effect.flatMap(
+                  Random.nextBetween(0, pauseMs),
+                  (ms) => Effect.delay(attempt(deadline - now() - ms, 2 * pauseMs), ms)
+                )
+                : Effect.fail(refusal)
+          )
         })
       return attempt(timeoutMs, firstPauseMs)
     }

@@ -116,5 +116,7 @@ export const judged = <State, Request, Reply>(
 ): Request =>
   versionsOf(operation).length === 0
     ? request
-    : amended<State, Request, Reply>(request, (...log) =>
-      withSwap(tracked().proposed(operation as ConditionalSwap, ...log)))
+    : amended<State, Request, Reply>(
+      request,
+      (...log) => withSwap(tracked().proposed(operation as ConditionalSwap, ...log))
+    )

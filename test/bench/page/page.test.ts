@@ -15,10 +15,13 @@ const root = join(import.meta.dirname, "../../..")
 const read = (page: string): string => readFileSync(join(root, page), "utf8")
 
 const measured: Measured = {
-  table: tableOf(["load", "peer", "Lockstep", "ratio"], [
-    compareRates("many", { theirs: [1000, 2000, 1000], ours: [3000, 3000, 4000] }),
-    compareTimes("one", { theirs: [0.5], ours: [2] })
-  ]),
+  table: tableOf(
+    ["load", "peer", "Lockstep", "ratio"],
+    [
+      compareRates("many", { theirs: [1000, 2000, 1000], ours: [3000, 3000, 4000] }),
+      compareTimes("one", { theirs: [0.5], ours: [2] })
+    ]
+  ),
   date: "2030-01-02",
   versions: ["Node 24", "etcd 3"]
 }

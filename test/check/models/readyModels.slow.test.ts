@@ -53,21 +53,25 @@ const oneClient = { Group: "{1, 2}", Client: `{"c1"}`, MaxOpens: 1, MaxCalls: 1 
 /** Constants, and the same bounds as fields of the table. Together, they use every budget. */
 const cases: ReadonlyArray<readonly [module: string, constants: Constants, fields: object]> = [
   ["MCRaft", { Server: `{"s1", "s2", "s3"}`, MaxTerm: 1 }, {}],
-  ["MCRaft", { ...two, MaxRequests: 0, MaxRestarts: 1, MaxSnapshots: 2, WithPreVote: "TRUE" }, {
-    servers: 2,
-    settings: { ...settings, preVote: true },
-    left: { ...none, restarts: 1, snapshots: 2 }
-  }],
-  ["MCRaft", { ...two, MaxRequests: 0, MaxHeartbeats: 1, MaxReads: 2, WithCheckQuorum: "TRUE" }, {
-    servers: 2,
-    settings: { ...settings, checkQuorum: true },
-    left: { ...none, heartbeats: 1, reads: 2 }
-  }],
-  ["MCRaft", { ...two, MaxRequests: 0, MaxChanges: 1, MaxTransfers: 1 }, {
-    servers: 2,
-    change: [["s1"], ["s2"], ["s1", "s2"]].map((voters) => ({ voters, learners: [] })),
-    left: { ...none, changes: 1, transfers: 1 }
-  }],
+  [
+    "MCRaft",
+    { ...two, MaxRequests: 0, MaxRestarts: 1, MaxSnapshots: 2, WithPreVote: "TRUE" },
+    { servers: 2, settings: { ...settings, preVote: true }, left: { ...none, restarts: 1, snapshots: 2 } }
+  ],
+  [
+    "MCRaft",
+    { ...two, MaxRequests: 0, MaxHeartbeats: 1, MaxReads: 2, WithCheckQuorum: "TRUE" },
+    { servers: 2, settings: { ...settings, checkQuorum: true }, left: { ...none, heartbeats: 1, reads: 2 } }
+  ],
+  [
+    "MCRaft",
+    { ...two, MaxRequests: 0, MaxChanges: 1, MaxTransfers: 1 },
+    {
+      servers: 2,
+      change: [["s1"], ["s2"], ["s1", "s2"]].map((voters) => ({ voters, learners: [] })),
+      left: { ...none, changes: 1, transfers: 1 }
+    }
+  ],
   ["MCKV", {
     Server: `{"s1", "s2"}`,
     Contact: `"s1"`,
@@ -101,20 +105,28 @@ const cases: ReadonlyArray<readonly [module: string, constants: Constants, field
     timeout: 1,
     left: { opens: 2, calls: 1, retries: 0, entries: 2, snapshots: 0, restarts: 1 }
   }],
-  ["MCShards", { ...oneClient, MaxCalls: 0, MaxCopies: 1, MaxLeaderChanges: 1 }, {
-    operations: { c1: [append("k1")] },
-    timeout: 1,
-    plan: [toEither, toEither],
-    epoch: 100,
-    left: { ...shardsLeft, calls: 0, copies: 1, terms: 1 }
-  }],
-  ["MCShards", { ...oneClient, MaxConfigs: 1, MaxRecreations: 1 }, {
-    operations: { c1: [append("k1")] },
-    timeout: 1,
-    plan: [toEither],
-    epoch: 100,
-    left: { ...shardsLeft, recreations: 1 }
-  }]
+  [
+    "MCShards",
+    { ...oneClient, MaxCalls: 0, MaxCopies: 1, MaxLeaderChanges: 1 },
+    {
+      operations: { c1: [append("k1")] },
+      timeout: 1,
+      plan: [toEither, toEither],
+      epoch: 100,
+      left: { ...shardsLeft, calls: 0, copies: 1, terms: 1 }
+    }
+  ],
+  [
+    "MCShards",
+    { ...oneClient, MaxConfigs: 1, MaxRecreations: 1 },
+    {
+      operations: { c1: [append("k1")] },
+      timeout: 1,
+      plan: [toEither],
+      epoch: 100,
+      left: { ...shardsLeft, recreations: 1 }
+    }
+  ]
 ]
 
 describe.skipIf(!hasJava)("With Java", () => {

@@ -225,10 +225,10 @@ describe("an ephemeral lock", () => {
         const clerk = yield* makeClerk()
         const old = epoch + 1 - 10 ** 15
         const counter = "lockstep:tokens:44"
-        yield* clerk.swap([["l", null], ["l:token", null], [counter, null]], [["l", `${old}`], [
-          counter,
-          `${epoch + 1}`
-        ]])
+        yield* clerk.swap(
+          [["l", null], ["l:token", null], [counter, null]],
+          [["l", `${old}`], [counter, `${epoch + 1}`]]
+        )
         expect(yield* outcome(Effect.scoped(lock(clerk, "l", options)))).toBe("Unavailable")
         yield* clerk.delete("l")
         expect((yield* Effect.scoped(lock(clerk, "l", options))).token).toBeGreaterThan(old)

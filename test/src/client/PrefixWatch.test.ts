@@ -104,9 +104,10 @@ test("a reconnect goes to another server, discards an unfinished view, and repor
   )
   expect(result).toEqual(["a=1,b=1,c=1 -> a,b,c", "b=2,c=null,d=1 -> a,b,d"])
   expect(attempts[1]!.server).not.toBe(attempts[0]!.server)
-  expect(statuses).toEqual([{ connected: false, reason: `${attempts[0]!.server}: connection lost` }, {
-    connected: true
-  }])
+  expect(statuses).toEqual([
+    { connected: false, reason: `${attempts[0]!.server}: connection lost` },
+    { connected: true }
+  ])
 })
 
 test("a shard that is lost before the last shard has listed is reported", () => {

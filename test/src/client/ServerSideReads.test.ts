@@ -33,8 +33,10 @@ const looking = (
       Effect.forEach(
         looks,
         (keys) =>
-          Effect.map(Effect.result(pool.read(keys, 1_500, mode)), (result) =>
-            Result.isSuccess(result) ? result.success : result.failure.message)
+          Effect.map(
+            Effect.result(pool.read(keys, 1_500, mode)),
+            (result) => Result.isSuccess(result) ? result.success : result.failure.message
+          )
       )
     ).pipe(Effect.provide(layerClerks("s1")))
   )

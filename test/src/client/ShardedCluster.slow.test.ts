@@ -51,11 +51,13 @@ test("the library, given one server, and Redis clients at any server read each o
 test("commands with several keys reply as in an unsharded cluster", async () => {
   await plainly("s1", ...keys.map((key) => ["SET", key, "v"]))
   expect(
-    await plainly("s3", ["EXISTS", "none", ...keys], ["DEL", "k", "none", "ключ"], ["EXISTS", ...keys], [
-      "MGET",
-      "é",
-      "é"
-    ])
+    await plainly(
+      "s3",
+      ["EXISTS", "none", ...keys],
+      ["DEL", "k", "none", "ключ"],
+      ["EXISTS", ...keys],
+      ["MGET", "é", "é"]
+    )
   ).toEqual([
     { type: "integer", value: 8 },
     { type: "integer", value: 2 },
@@ -125,10 +127,10 @@ test("commands on all keys see those of every shard, each once, while shards mov
       { type: "array", items: [{ type: "bulk", value: "0" }, { type: "array", items: [] }] }
     ])
     // What was answered counts at once, though its transaction isn't finished in all shards.
-    expect(await at(["MSET", ...names.flatMap((name) => [name, "w"])], ["DBSIZE"])).toEqual([{
-      type: "simple",
-      text: "OK"
-    }, { type: "integer", value: 50 }])
+    expect(await at(["MSET", ...names.flatMap((name) => [name, "w"])], ["DBSIZE"])).toEqual([
+      { type: "simple", text: "OK" },
+      { type: "integer", value: 50 }
+    ])
   } finally {
     await shared.stop()
   }

@@ -89,10 +89,10 @@ describe("a clerk", () => {
     const appends = servers.attempts.filter(({ request }) =>
       request.type === "command" && request.operation.op === "append"
     )
-    expect([appends[0], appends.at(-1)]).toMatchObject([{ server: "s1", said: "unreachable" }, {
-      server: "s4",
-      said: "replied"
-    }])
+    expect([appends[0], appends.at(-1)]).toMatchObject([
+      { server: "s1", said: "unreachable" },
+      { server: "s4", said: "replied" }
+    ])
     expect(new Set(appends.map(({ request }) => JSON.stringify(request))).size).toBe(1)
     expect(opened(servers)).toEqual([])
   })

@@ -319,8 +319,10 @@ describe.each(states)("in %s shards", (state) => {
         yield* Effect.forkChild(
           Effect.forever(Effect.suspend(() => Effect.delay(pool.execute(both(flips++ % 2 === 0 ? "x" : "10")), 20)))
         )
-        return yield* Effect.forEach(Array.from({ length: 200 }), () =>
-          Effect.map(pool.read([a, b]), (values) => values.join()))
+        return yield* Effect.forEach(
+          Array.from({ length: 200 }),
+          () => Effect.map(pool.read([a, b]), (values) => values.join())
+        )
       }))
     expect(new Set(seen)).toEqual(new Set(["10,10", "x,x"]))
   })
@@ -339,12 +341,12 @@ test("A write of two shards takes four entries, a failed comparison one, and a r
       entriesOf(pool.execute(both("x"))),
       entriesOf(pool.execute(both("y"))),
       entriesOf(pool.execute({ ...both("z"), from: [[a, "x"]] }))
-    ]))).toEqual([[], ["open", "open", "prepare", "decide", "commit", "forget"], [
-      "prepare",
-      "decide",
-      "commit",
-      "forget"
-    ], ["prepare"]])
+    ]))).toEqual([
+      [],
+      ["open", "open", "prepare", "decide", "commit", "forget"],
+      ["prepare", "decide", "commit", "forget"],
+      ["prepare"]
+    ])
 })
 
 describe("A transaction of the lock protocol, whose client has crashed,", () => {

@@ -19,16 +19,19 @@ const swap = { op: "swap", from: [], to: [] } as const
 const kv = storeAfter(setKey, getKey)
 
 test("an operation is a write only if it may store a value", () => {
-  const storing = [setKey, { ...setKey, op: "append" }, { ...setKey, op: "add" }, {
-    op: "cas",
-    key: "k",
-    from: null,
-    to: "x"
-  }, { ...swap, to: [["k", null], ["l", "x"]] }]
-  const others = [getKey, { op: "delete", key: "k" }, { op: "cas", key: "k", from: "x", to: null }, {
-    ...swap,
-    to: [["k", null]]
-  }]
+  const storing = [
+    setKey,
+    { ...setKey, op: "append" },
+    { ...setKey, op: "add" },
+    { op: "cas", key: "k", from: null, to: "x" },
+    { ...swap, to: [["k", null], ["l", "x"]] }
+  ]
+  const others = [
+    getKey,
+    { op: "delete", key: "k" },
+    { op: "cas", key: "k", from: "x", to: null },
+    { ...swap, to: [["k", null]] }
+  ]
   expect([...storing, ...others].filter(writes)).toEqual(storing)
 })
 

@@ -34,11 +34,10 @@ test("an operation that is larger than an entry is refused", () => {
 
 test("a TTL or an expiry time is refused unless it is a whole number in its range", () => {
   for (
-    const [field, most, error] of [["lives", maxDurationMs, exceeded.duration], [
-      "until",
-      Number.MAX_SAFE_INTEGER,
-      exceeded.number
-    ]] as const
+    const [field, most, error] of [
+      ["lives", maxDurationMs, exceeded.duration],
+      ["until", Number.MAX_SAFE_INTEGER, exceeded.number]
+    ] as const
   ) {
     const problem = (n: number | null) => operationProblem({ ...swap, [field]: [["k", n]] }, limits)
     expect([null, 0, most].map(problem)).toEqual([undefined, undefined, undefined])

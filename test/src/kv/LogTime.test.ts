@@ -24,7 +24,11 @@ test("T3: a shard takes its own log time to its next group", () => {
 
 test("T4: each overdue part gets a pulse, or else the first part after a period without entries", () => {
   const [late, early] = [{ expiry: 30 }, { expiry: 20 }]
-  expect([9, 10, 20, 21, 31].map((reading) => Pulses([late, early], 0, reading, 10))).toEqual([[], [late], [late], [
-    early
-  ], [late, early]])
+  expect([9, 10, 20, 21, 31].map((reading) => Pulses([late, early], 0, reading, 10))).toEqual([
+    [],
+    [late],
+    [late],
+    [early],
+    [late, early]
+  ])
 })

@@ -21,11 +21,10 @@ test("HeartbeatTimeout without a round sends heartbeats and begins no new round"
   const leader = established()
   const { sends, server } = HeartbeatTimeout(leader)!
   expect(server).toEqual(leader)
-  expect(sends.map((m) => [m.type, m.dest, "round" in m])).toEqual([["AppendEntriesRequest", "s2", false], [
-    "AppendEntriesRequest",
-    "s3",
-    false
-  ]])
+  expect(sends.map((m) => [m.type, m.dest, "round" in m])).toEqual([
+    ["AppendEntriesRequest", "s2", false],
+    ["AppendEntriesRequest", "s3", false]
+  ])
   expect(HeartbeatTimeout({ ...leader, round: 5 })!.server.round).toBe(5)
 })
 

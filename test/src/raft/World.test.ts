@@ -12,10 +12,10 @@ const stepsOf = (action: string, s, more = {}) =>
 
 test("Remember sorts two leaders of one term by id, in whichever order they appear", () => {
   for (const order of [["s1", "s2"], ["s2", "s1"]]) {
-    expect(order.map((id) => leading(id)).reduce(Remember, InitGhost).leaders).toEqual([{ term: 1, leader: "s1" }, {
-      term: 1,
-      leader: "s2"
-    }])
+    expect(order.map((id) => leading(id)).reduce(Remember, InitGhost).leaders).toEqual([
+      { term: 1, leader: "s1" },
+      { term: 1, leader: "s2" }
+    ])
   }
 })
 

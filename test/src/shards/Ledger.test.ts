@@ -217,10 +217,10 @@ describe("a shard's size", () => {
   test("is marked if it counts a key that is due to expire", () => {
     const log = new Log(true)
     log.command(writing([["a", "1"]], { lives: [["a", 5]] }))
-    expect([5, 6].map((time) => (size(log, time) as ReadonlyArray<string>).slice(1))).toEqual([["1"], [
-      "1",
-      partName(1, 0, 0)
-    ]])
+    expect([5, 6].map((time) => (size(log, time) as ReadonlyArray<string>).slice(1))).toEqual([
+      ["1"],
+      ["1", partName(1, 0, 0)]
+    ])
     log.command({ op: "get", key: partName(1, 0, 0) }, 1, 6)
     expect(size(log, 6)).toEqual([null, "0"])
   })
@@ -260,10 +260,11 @@ describe("a transaction of the lock protocol, with its home in shard 1,", () => 
   const stoppedAfter = (entries: number) => {
     const log = new Log(false)
     log.command(writing([["o", "old"], [lockOf("m"), "malformed"]], { lives: [["o", 50]] }), 2)
-    const all = [[LockKeys(id, "h", home), 1], [LockKeys(id, "h", other), 2], [
-      Commit(id, "h", home, ["h", "o"]),
-      1
-    ]] as const
+    const all = [
+      [LockKeys(id, "h", home), 1],
+      [LockKeys(id, "h", other), 2],
+      [Commit(id, "h", home, ["h", "o"]), 1]
+    ] as const
     for (const [operation, shard] of all.slice(0, entries))
       expect(log.command(operation, shard)).toMatchObject({ response: true })
     return log

@@ -34,11 +34,10 @@ export const nameds: ReadonlyArray<Named> = frozen([
 const value = JSON.stringify({ voters: [["b", "a"]], learners: [] })
 
 /** A command may have the text of a configuration. */
-export const entries: ReadonlyArray<Entry> = frozen([{ term: 1, type: "configuration", value }, {
-  term: 2,
-  type: "command",
-  value
-}])
+export const entries: ReadonlyArray<Entry> = frozen([
+  { term: 1, type: "configuration", value },
+  { term: 2, type: "command", value }
+])
 
 /** All sequences of those entries up to this length. */
 export const sequences = (most: number): ReadonlyArray<ReadonlyArray<Entry>> =>

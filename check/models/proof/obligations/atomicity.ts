@@ -22,11 +22,16 @@ const anyState = ({ idOf, keys, kv, ledger, shards }: Forms): Value => {
   const anyCells = (name: string): Value =>
     total(`Int ${keys}`, (...args) => anyObject(name, args, { value: Opaque, end: Opaque }))
   const machine = (x: Term, n: Term): Value =>
-    anyObject("machine", [x, n], { knowsAll: "Bool", phase: "Word", outcome: "Word" }, {
-      id: idOf(x),
-      participants: shards("machine.participants", [x, n]),
-      remaining: shards("machine.remaining", [x, n])
-    })
+    anyObject(
+      "machine",
+      [x, n],
+      { knowsAll: "Bool", phase: "Word", outcome: "Word" },
+      {
+        id: idOf(x),
+        participants: shards("machine.participants", [x, n]),
+        remaining: shards("machine.remaining", [x, n])
+      }
+    )
   const history = anyTables("A", {
     opened: "Int Int",
     started: "Int Int Bool",
@@ -97,10 +102,12 @@ export const atomicityObligations = (request: Request): Iterable<Obligation> => 
       kv: kv("kv.given", []),
       keys: anySet("keys.given", [], keys),
       opening: anyObject("opening", [], { timeout: "Int" }, { type: word("open") }),
-      command: anyObject("command", [], { session: "Int", seq: "Int", first: "Int" }, {
-        type: word("command"),
-        operation
-      })
+      command: anyObject(
+        "command",
+        [],
+        { session: "Int", seq: "Int", first: "Int" },
+        { type: word("command"), operation }
+      )
     },
     given: (evaluator) => ({
       ...cellConstants,

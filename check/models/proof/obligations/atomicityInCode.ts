@@ -123,17 +123,33 @@ export const inCode: Forms = {
   shards: (name, args) => anySet(name, args, "Int"),
   kv: (name, args) => anyStore("code", name, args),
   ledger: (shard) =>
-    anyObject("ledger", [shard], { barrier: "Int" }, {
-      versions: anyTable("versions", [shard], Opaque, "Int"),
-      owners: anyTable("owners", [shard], Opaque, "Int"),
-      intents: anyTable("intents", [shard], "Int", (x) =>
-        anyObject("intent", [shard, x], { to: Opaque, lives: Opaque, timeoutMs: "Int" }, {
-          held: image(anySet("held", [shard, x], Opaque), (key) =>
-            tuple([key, symbol("end", [shard, x, asTerm(key)], Opaque)]))
-        })),
-      records: anyTable("records", [shard], "Int", (x) =>
-        anySet("record", [shard, x], "Int"))
-    }),
+    anyObject(
+      "ledger",
+      [shard],
+      { barrier: "Int" },
+      {
+        versions: anyTable("versions", [shard], Opaque, "Int"),
+        owners: anyTable("owners", [shard], Opaque, "Int"),
+        intents: anyTable(
+          "intents",
+          [shard],
+          "Int",
+          (x) =>
+            anyObject(
+              "intent",
+              [shard, x],
+              { to: Opaque, lives: Opaque, timeoutMs: "Int" },
+              {
+                held: image(
+                  anySet("held", [shard, x], Opaque),
+                  (key) => tuple([key, symbol("end", [shard, x, asTerm(key)], Opaque)])
+                )
+              }
+            )
+        ),
+        records: anyTable("records", [shard], "Int", (x) => anySet("record", [shard, x], "Int"))
+      }
+    ),
   file: "src/shards/Intents.ts",
   given: (request, evaluator) => ({
     ...rulesIn(request, evaluator),

@@ -67,17 +67,36 @@ const kv: Forms["kv"] = (name, args) => {
 }
 
 const ledger: Forms["ledger"] = (shard) =>
-  anyObject("ledger", [shard], { barrier: "Int" }, {
-    versions: total("Word", (key) => symbol("versions", [shard, key!], "Int")),
-    intents: anyList("intents", [shard], (x) =>
-      anyObject("intent", [shard, x], { to: Opaque, lives: Opaque }, {
-        id: idOf(x),
-        held: image(anySet("held", [shard, x], "Word"), (key) =>
-          tuple([key, orNil("end", [shard, x, asTerm(key)], "Int")]))
-      })),
-    records: anyList("records", [shard], (x) =>
-      objectOf({ id: idOf(x), participants: anyNumbers("record", [shard, x]) }))
-  })
+  anyObject(
+    "ledger",
+    [shard],
+    { barrier: "Int" },
+    {
+      versions: total("Word", (key) => symbol("versions", [shard, key!], "Int")),
+      intents: anyList(
+        "intents",
+        [shard],
+        (x) =>
+          anyObject(
+            "intent",
+            [shard, x],
+            { to: Opaque, lives: Opaque },
+            {
+              id: idOf(x),
+              held: image(
+                anySet("held", [shard, x], "Word"),
+                (key) => tuple([key, orNil("end", [shard, x, asTerm(key)], "Int")])
+              )
+            }
+          )
+      ),
+      records: anyList(
+        "records",
+        [shard],
+        (x) => objectOf({ id: idOf(x), participants: anyNumbers("record", [shard, x]) })
+      )
+    }
+  )
 
 const valueIn = (data: Value, key: Value): Term => {
   const value = asTerm(apply(data, [asTerm(key)]), "Id")

@@ -126,8 +126,16 @@ export const anyStore = (source: Source, name: string, args: readonly Term[] = [
     ...symbols(name, { time: "Int" }, args),
     ...source === "spec" ? anyInSpec(name, args) : anyInCode(name, args),
     sessions: () =>
-      anyTable(`${name}.sessions`, args, "Int", (id) =>
-        anyObject(`${name}.session`, [...args, id], { timeout: "Int", used: "Int", first: "Int" }, {
-          replies: anyTable(`${name}.session.replies`, [...args, id], "Int", Nullable)
-        }))
+      anyTable(
+        `${name}.sessions`,
+        args,
+        "Int",
+        (id) =>
+          anyObject(
+            `${name}.session`,
+            [...args, id],
+            { timeout: "Int", used: "Int", first: "Int" },
+            { replies: anyTable(`${name}.session.replies`, [...args, id], "Int", Nullable) }
+          )
+      )
   })

@@ -100,9 +100,7 @@ export const TransferDialog = ({ m, onClose, s }: Props): JSX.Element => (
   <Dialog title="Transfer leadership" onClose={onClose}>
     <div class="cluster-dialog">
       <p>{s.id} sends TimeoutNow to a voter whose log is complete. That voter starts an election at once.</p>
-      {m.ids.filter((id) =>
-        id !== s.id
-      ).map((id) => {
+      {m.ids.filter((id) => id !== s.id).map((id) => {
         const command = `transfer ${s.id} to ${id}`
         return (
           <div key={id}>

@@ -82,20 +82,21 @@ const oneRun = (clients: number, seed: number): Growth => {
     Effect.gen(function*() {
       let isOver = false
       yield* world.leader
-      const writers = yield* Effect.forEach(Array.from({ length: clients }, (_, n) => `k${n}`), (key) =>
-        Effect.flatMap(world.clerk(), (clerk) =>
-          Effect.forkChild(Effect.whileLoop({
-            while: () =>
-              !isOver,
-            body: () => timed(clerk.put(key, `${writes.length}`)),
-            step: (span) => writes.push(span)
-          }))))
+      const writers = yield* Effect.forEach(
+        Array.from({ length: clients }, (_, n) => `k${n}`),
+        (key) =>
+          Effect.flatMap(world.clerk(), (clerk) =>
+            Effect.forkChild(Effect.whileLoop({
+              while: () => !isOver,
+              body: () => timed(clerk.put(key, `${writes.length}`)),
+              step: (span) => writes.push(span)
+            })))
+      )
       yield* Effect.sleep(200)
       const usual = yield* timed(Effect.sleep(300))
       const change = (aims: ReadonlyArray<Aim>) =>
         timed(Effect.andThen(
-          Effect.forEach(aims, (aim) =>
-            carryOut(world, aim)),
+          Effect.forEach(aims, (aim) => carryOut(world, aim)),
           Effect.sleep(aftermath)
         ))
       const grown = yield* change(joining.map((id) => ({ type: "add", id, place: id, learner: false })))

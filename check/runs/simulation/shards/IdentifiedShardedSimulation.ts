@@ -145,12 +145,15 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
             goBy: () => Effect.void
           }))
       })
-      const participation = yield* hostGroups<never>({
-        file: { addresses: new Map(), configuration: this.configuration },
-        id,
-        sharing,
-        observer: (group) => Layer.succeed(Observer, this.#around(machine, life, group).observer)
-      }, { data, roster, shards: watched, transport: Context.make(SharedTransport, transport) })
+      const participation = yield* hostGroups<never>(
+        {
+          file: { addresses: new Map(), configuration: this.configuration },
+          id,
+          sharing,
+          observer: (group) => Layer.succeed(Observer, this.#around(machine, life, group).observer)
+        },
+        { data, roster, shards: watched, transport: Context.make(SharedTransport, transport) }
+      )
       const all = () => {
         const controller = participation.controller()
         return [...participation.groups.values(), ...controller === undefined ? [] : [controller]]

@@ -46,11 +46,12 @@ const probeSizes = Effect.fnUntraced(function*(probe: Probe) {
   const [long, full] = ["probe ".padEnd(limits.key, "k"), filled(limits.value)]
   yield* expectEdge(probe, "key", ["SET", long, "v"], ["SET", `${long}k`, "v"])
   yield* expectEdge(probe, "value", ["SET", large, full], ["SET", large, `${full}x`])
-  yield* expectEdge(probe, "ttl", ["SET", lasting, "v", "PX", `${maxRedisTtlMs}`], [
-    "PEXPIRE",
-    lasting,
-    `${maxRedisTtlMs + 1}`
-  ])
+  yield* expectEdge(
+    probe,
+    "ttl",
+    ["SET", lasting, "v", "PX", `${maxRedisTtlMs}`],
+    ["PEXPIRE", lasting, `${maxRedisTtlMs + 1}`]
+  )
   yield* send(probe, ["SET", growing, full.slice(1)])
   yield* expectEdge(probe, "append", ["APPEND", growing, "x"], ["APPEND", growing, "x"])
   if (yield* clients.withLibrary((library) => library.append(growing, "x"))) {

@@ -86,8 +86,11 @@ export const draftsOf = ({ code, prefix }: Pick<Lab, "code" | "prefix">): Readon
   const [term = unknown, index] = [integer(entry, /^term$/, /term/), integer(entry, /^index$/, /index|idx/)]
   const command = entry.find(({ type }) => /^(any|interface\s*\{\s*\})$/.test(type))?.path ?? unknown
   const first = (expression: string): string => expression.replace("entry", `${log}[0]`)
-  const draft = (persistent: ReadonlyArray<Field>, condition: string, start: string | undefined): string =>
-    `//go:build lockstep
+  const draft = (
+    persistent: ReadonlyArray<Field>,
+    condition: string,
+    start: string | undefined
+  ): string => `//go:build lockstep
 
 package ${/^package (\w+)/m.exec(code)?.[1]}
 

@@ -10,13 +10,11 @@ const listWidth = 330
  * The servers' names stick to the top of whatever scrolls. That is the page, unless the window is too narrow for the
  * diagram, which then scrolls in a box.
  */
-const boxed = (servers: number): string =>
-  `@media screen and (width < ${listWidth + servers * laneWidth + 50}px) {
+const boxed = (servers: number): string => `@media screen and (width < ${listWidth + servers * laneWidth + 50}px) {
   .run[data-servers="${servers}"] { max-height: 90vh; overflow: auto; }
 }`
 
-export const styleFor = (serverCounts: ReadonlyArray<number>): string =>
-  `${pageStyle}
+export const styleFor = (serverCounts: ReadonlyArray<number>): string => `${pageStyle}
 body.passed { --verdict: var(--holds); }
 body.failed { --verdict: var(--violated); }
 h2 { margin: 24px 0 6px; font-size: 15px; }

@@ -105,11 +105,10 @@ const ofCall = ({ call, group }: Goal & { goal: "call" }, still: Standstill): Lo
   const although = `although the group serves shard ${shardOf(call)}`
     + (isMigrating ? ": a migration must not delay the other shards" : "")
   const section = isMigrating ? "migration" : "exercise"
-  const atOwner = latestOf([serve, `gives no result, ${although}`, section], [
-    receive,
-    `does not propose the request, ${although}`,
-    section
-  ])
+  const atOwner = latestOf(
+    [serve, `gives no result, ${although}`, section],
+    [receive, `does not propose the request, ${although}`, section]
+  )
   if (atOwner !== undefined) return atOwner
   const latest = requests.findLast((it) => it.call === call)!
   const sender = events.findLastIndex(({ effects }) => effects.includes(latest.effect))

@@ -34,8 +34,10 @@ const ownAddressTowards = ({ host, port }: Address): Promise<string | undefined>
       resolve(address)
       socket.destroy()
     }
-    socket.on("connect", () => done(socket.localAddress)).on("timeout", () => done(undefined)).on("error", () =>
-      done(undefined))
+    socket.on("connect", () => done(socket.localAddress)).on("timeout", () => done(undefined)).on(
+      "error",
+      () => done(undefined)
+    )
   })
 
 export interface WorkerOptions {

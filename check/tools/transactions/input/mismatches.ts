@@ -81,24 +81,30 @@ export const refutedMismatch = (
     for (const [key, value] of new Map(writes.map((i) => [keys.at(i), values.at(i)]))) {
       const write = { row, value, call: calls.at(row), end: outcomes.at(row) === OPEN ? Infinity : returns.at(row) }
       const register = registers[key]!
-      events.push([write.call, () => {
-        const { last, otherEnd } = register
-        if (value !== last.value) register.otherEnd = Math.max(otherEnd, Math.min(last.end, write.end))
-        if (write.end > last.end) register.last = write
-      }], [write.end, () => {
-        if (write.call > register.settled.call) register.settled = write
-      }])
+      events.push(
+        [write.call, () => {
+          const { last, otherEnd } = register
+          if (value !== last.value) register.otherEnd = Math.max(otherEnd, Math.min(last.end, write.end))
+          if (write.end > last.end) register.last = write
+        }],
+        [write.end, () => {
+          if (write.call > register.settled.call) register.settled = write
+        }]
+      )
     }
   }
   for (const row of mismatches) {
     const [register, expected] = [registers[keys.at(starts.at(row))]!, values.at(starts.at(row))]
     let settled = first
-    events.push([calls.at(row), () => {
-      settled = register.settled
-    }], [returns.at(row), () => {
-      const isCertain = register.last.value === expected && register.otherEnd < settled.call
-      return isCertain ? anomalyOf(history, row, settled.row) : undefined
-    }])
+    events.push(
+      [calls.at(row), () => {
+        settled = register.settled
+      }],
+      [returns.at(row), () => {
+        const isCertain = register.last.value === expected && register.otherEnd < settled.call
+        return isCertain ? anomalyOf(history, row, settled.row) : undefined
+      }]
+    )
   }
   for (const [, happen] of events.filter(([time]) => time < Infinity).sort(([a], [b]) => a - b)) {
     const anomaly = happen()

@@ -48,11 +48,11 @@ const append = (key: string) => [{ op: "append", key, value: "x" }]
 
 const edits: ReadonlyArray<readonly [ModelSpec, constants: Readonly<Record<string, string>>, fields: object]> = [
   [model("first-term"), { Server: `{"s1", "s2"}` }, { servers: 2 }],
-  [model("one-server"), { Server: "{a, b}", Value: `{"x", "y"}`, MaxTerm: "1" }, {
-    servers: 2,
-    values: ["x", "y"],
-    maxTerm: 1
-  }],
+  [
+    model("one-server"),
+    { Server: "{a, b}", Value: `{"x", "y"}`, MaxTerm: "1" },
+    { servers: 2, values: ["x", "y"], maxTerm: 1 }
+  ],
   [model("hand-on"), { ApplyAlone: "TRUE", Prune: "FALSE" }, { applyAlone: true, prune: false }],
   [model("lost-batch", { requests: 1 }), { Value: `{"y"}`, Together: "2" }, { values: ["y"], together: 2 }],
   [model("one-of-two"), { MaxTerm: "1" }, { maxTerm: 1 }],
@@ -60,21 +60,24 @@ const edits: ReadonlyArray<readonly [ModelSpec, constants: Readonly<Record<strin
   [model("save-then-send"), { MaxTerm: "1" }, { maxTerm: 1 }],
   [model("served-read-change"), { Reader: `{"s1"}` }, { readers: ["s1"] }],
   [model("kv-retry", { entries: 2 }), { Server: `{"s1", "s2", "s3"}` }, { servers: 3 }],
-  [model("shards-open", { opens: 1 }), { Client: `{"c1"}`, Pieces: "2" }, {
-    operations: { c1: append("k1") },
-    pieces: 2
-  }],
-  [model("shards-controller", { changes: 1 }), { Admin: `{"a1", "a2", "a3"}`, Shards: "2" }, {
-    admins: ["a1", "a2", "a3"],
-    shards: 2
-  }],
+  [
+    model("shards-open", { opens: 1 }),
+    { Client: `{"c1"}`, Pieces: "2" },
+    { operations: { c1: append("k1") }, pieces: 2 }
+  ],
+  [
+    model("shards-controller", { changes: 1 }),
+    { Admin: `{"a1", "a2", "a3"}`, Shards: "2" },
+    { admins: ["a1", "a2", "a3"], shards: 2 }
+  ],
   [model("identity", { starts: 3 }), { Server: `{"s1", "s2"}` }, { servers: 2 }],
   [model("origins-stray"), { Old: "{}" }, { old: [] }],
   [model("time-failover"), { Horizon: "2", Rates: "{1, 2}", TTL: "1" }, { horizon: 2, rates: [1, 2], ttl: 1 }],
-  [model("locks", { takes: 1, writes: 1, passes: 1 }), { Client: `{"c1", "c2", "c3"}`, Pause: "{3}" }, {
-    clients: ["c1", "c2", "c3"],
-    pause: [3]
-  }],
+  [
+    model("locks", { takes: 1, writes: 1, passes: 1 }),
+    { Client: `{"c1", "c2", "c3"}`, Pause: "{3}" },
+    { clients: ["c1", "c2", "c3"], pause: [3] }
+  ],
   [model("epochs-backups", { takes: 1 }), { Sharded: "TRUE" }, { sharded: true }],
   [model("digests-indexes"), { Last: "1" }, { last: 1 }],
   [model("versions", { installs: 2, surveys: 1 }), { Newest: "3" }, { newest: 3 }],

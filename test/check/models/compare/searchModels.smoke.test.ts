@@ -58,11 +58,11 @@ test("only the models of Raft count as unaffected, because the proof reads only 
   const affected = (...stale: Array<string>) =>
     ["election", "kv-retry", "transactions", "disk"].filter((name) => !isUnaffected(named(name), stale))
   expect([affected(), affected("raft"), affected("shards")])
-    .toEqual([["kv-retry", "transactions", "disk"], ["election", "kv-retry", "transactions", "disk"], [
-      "kv-retry",
-      "transactions",
-      "disk"
-    ]])
+    .toEqual([
+      ["kv-retry", "transactions", "disk"],
+      ["election", "kv-retry", "transactions", "disk"],
+      ["kv-retry", "transactions", "disk"]
+    ])
   expect(editedLayers([])).toContain("kv")
 })
 

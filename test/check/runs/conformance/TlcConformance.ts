@@ -53,8 +53,7 @@ const startText = ({ looks, setting: { bootstrap = [], members = [], silent = ne
   return `Start(${servers},${set([...silent])},{${logs}},${groups(members)})`
 }
 
-const moduleOf = (traces: ReadonlyArray<Run>): string =>
-  `---- MODULE CheckObserved ----
+const moduleOf = (traces: ReadonlyArray<Run>): string => `---- MODULE CheckObserved ----
 EXTENDS Observed
 VARIABLES trace, line, seen, facts
 Traces == <<${traces.map(linesText).join(",\n")}>>

@@ -18,16 +18,19 @@ interface Script extends Partial<FuzzOptions<unknown>> {
 }
 
 const batch = ({ events, violatingRun, ...options }: Script): Promise<RuntimeFuzzResult> =>
-  fuzzKind({
-    plans: (servers) => plans(servers, duration),
-    run: (plan) => {
-      const run = planTexts.indexOf(JSON.stringify(plan))
-      const violation = run === violatingRun ? { property: "Safety", detail: `run ${run}` } : undefined
-      return { violation, counts: { rare: events(run) }, story: "", time: 0 }
+  fuzzKind(
+    {
+      plans: (servers) => plans(servers, duration),
+      run: (plan) => {
+        const run = planTexts.indexOf(JSON.stringify(plan))
+        const violation = run === violatingRun ? { property: "Safety", detail: `run ${run}` } : undefined
+        return { violation, counts: { rare: events(run) }, story: "", time: 0 }
+      },
+      steps: () => 1,
+      missed: (counts, done) => missedRates({ rare: 1 }, counts, done, "run")
     },
-    steps: () => 1,
-    missed: (counts, done) => missedRates({ rare: 1 }, counts, done, "run")
-  }, { servers: 3, runs, seed: 1, shrink: false, ...options })
+    { servers: 3, runs, seed: 1, shrink: false, ...options }
+  )
 
 it.each([[0, runs], [runs, 2 * runs], [limit - 1, limit]])(
   "a batch that meets its gate in run %i passes after %i runs",

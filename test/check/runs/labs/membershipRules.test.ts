@@ -68,10 +68,10 @@ test("D-8: a new, empty server gets the log from its first entry, and rejects no
   }
   const led = BecomeLeader(candidate).server
   const step = ChangeMembers({ ...led, commitIndex: lastIndex(led.log) }, ["s1"], ["s2"])!
-  const servers = new Map<ServerId, Server>([["s1", step.server], [
-    "s2",
-    InitServer("s2", Configuration([[]], []), figure2)
-  ]])
+  const servers = new Map<ServerId, Server>([
+    ["s1", step.server],
+    ["s2", InitServer("s2", Configuration([[]], []), figure2)]
+  ])
   const sent: Array<Message> = [...step.sends]
   for (const m of sent) {
     const next = Handle(servers.get(m.dest)!, m)

@@ -48,9 +48,8 @@ test("a shard's timeline shows which group served it, and ignores outdated statu
   see(30, 2, 2, 4, [1])
   see(40, 2, 2, 5, [])
   see(45, 2, 2, 5, [1])
-  expect(course.bars(0, 50).map(({ from, label, to }) => [label, from, to])).toEqual([["group 1", 10, 20], [
-    "group 2",
-    30,
-    50
-  ]])
+  expect(course.bars(0, 50).map(({ from, label, to }) => [label, from, to])).toEqual([
+    ["group 1", 10, 20],
+    ["group 2", 30, 50]
+  ])
 })

@@ -20,27 +20,29 @@ describe("each rule names the line that breaks it", () => {
   const mistakes: ReadonlyArray<readonly [string, ReadonlyArray<Fields>, ReadonlyArray<unknown>]> = [
     ["a term that falls", [see("s2", 0, [0, 0])], ["currentTerm", 9, 7]],
     ["a second vote in a term", [see("s2", 1, [1, 1], { vote: "s3" })], ["votedFor", 9, 7]],
-    ["a vote for a shorter log", [see("s3", 2, [0, 0], { vote: "s3" }), see("s2", 2, [1, 1], { vote: "s3" })], [
-      "Fig2.RV2",
-      10,
-      9
-    ]],
-    ["a leader without a majority", [
-      see("s3", 2, [0, 0], { vote: "s3" }),
-      see("s3", 2, [1, 2], { vote: "s3", leader: true })
-    ], ["Fig2.C2", 10]],
+    [
+      "a vote for a shorter log",
+      [see("s3", 2, [0, 0], { vote: "s3" }), see("s2", 2, [1, 1], { vote: "s3" })],
+      ["Fig2.RV2", 10, 9]
+    ],
+    [
+      "a leader without a majority",
+      [see("s3", 2, [0, 0], { vote: "s3" }), see("s3", 2, [1, 2], { vote: "s3", leader: true })],
+      ["Fig2.C2", 10]
+    ],
     ["a second leader of a term", [see("s3", 1, [0, 0], { vote: "s3", leader: true })], ["ElectionSafety", 9, 6]],
-    ["a leader that deletes", [see("s1", 1, [0, 0], { vote: "s1", leader: true, commit: 1 })], [
-      "LeaderAppendOnly",
-      9,
-      8
-    ]],
+    [
+      "a leader that deletes",
+      [see("s1", 1, [0, 0], { vote: "s1", leader: true, commit: 1 })],
+      ["LeaderAppendOnly", 9, 8]
+    ],
     ["an entry that no leader has made", [see("s3", 1, [2, 1])], ["Fig2.AE2", 9, 6]],
     ["an entry deleted without a conflict", [see("s2", 1, [0, 0], { vote: "s1" })], ["Fig2.AE3", 9, 7]],
-    ["a commit that no leader knows", [
-      see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }),
-      see("s2", 1, [2, 1], { vote: "s1", commit: 2 })
-    ], ["Fig2.AE5", 10]],
+    [
+      "a commit that no leader knows",
+      [see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }), see("s2", 1, [2, 1], { vote: "s1", commit: 2 })],
+      ["Fig2.AE5", 10]
+    ],
     ["a commitIndex that falls", [see("s1", 1, [1, 1], { vote: "s1", leader: true })], ["commitIndex", 9, 8]],
     ["a commit without a majority", [see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 2 })], ["Fig2.L4", 9]]
   ]
@@ -114,10 +116,10 @@ describe("the files of a run", () => {
     ].map(fileOf)
     for (const files of [paths, paths.toReversed()]) {
       const { broken, others } = await judge(files)
-      expect([broken, ...others].map((wrong) => [wrong?.rule, wrong?.look.node])).toEqual([["Fig2.L4", "s1"], [
-        "Fig2.AE5",
-        "s2"
-      ]])
+      expect([broken, ...others].map((wrong) => [wrong?.rule, wrong?.look.node])).toEqual([
+        ["Fig2.L4", "s1"],
+        ["Fig2.AE5", "s2"]
+      ])
     }
     await expect(judge([paths[0]!, paths[0]!])).rejects.toThrow("is given twice")
     await expect(judge([folder])).rejects.toThrow("is a folder: name its files")

@@ -58,9 +58,12 @@ const entries = {
   recorder: async (recorded, real) => {
     const checker = onlineChecker()
     const replies = recorded.map(() => Promise.withResolvers())
-    const client = new Recorder({ online: { checker, onViolation() {} } }).wrap({ send: (n) => replies[n].promise }, {
-      send: (n) => ({ op: recorded[n].op, key: recorded[n].key, value: recorded[n].value, output: (reply) => reply })
-    })
+    const client = new Recorder({ online: { checker, onViolation() {} } }).wrap(
+      { send: (n) => replies[n].promise },
+      {
+        send: (n) => ({ op: recorded[n].op, key: recorded[n].key, value: recorded[n].value, output: (reply) => reply })
+      }
+    )
     const events = real.flatMap((x, n) => [
       { time: x.call, happen: () => void client.send(n).catch(() => {}) },
       { time: x.return, happen: () => replies[n].resolve(recorded[n].output) }

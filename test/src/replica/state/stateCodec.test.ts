@@ -135,10 +135,25 @@ describe("any state of any Schema", () => {
 test("each of these states has a digest of its own", () => {
   const schema = Schema.Union([Schema.ReadonlyMap(Schema.String, Schema.Number), Schema.Unknown])
   const states = [
-    [0, -0, NaN, null, undefined, "", "0", 0n, false, "\ud800", "\ud801", "\ufffd", [], [[]], [[], []], ["ab"], [
-      "a",
-      "b"
-    ]],
+    [
+      0,
+      -0,
+      NaN,
+      null,
+      undefined,
+      "",
+      "0",
+      0n,
+      false,
+      "\ud800",
+      "\ud801",
+      "\ufffd",
+      [],
+      [[]],
+      [[], []],
+      ["ab"],
+      ["a", "b"]
+    ],
     [[1, 23], [12, 3], {}, { a: undefined }, { a: 1, b: 2 }, { b: 2, a: 1 }, JSON.parse('{"__proto__":1}')],
     [new Map(), new Map([["a", 1], ["b", 2]]), new Map([["b", 2], ["a", 1]])]
   ].flat()

@@ -77,10 +77,13 @@ test.each([
   ["another shard", { shard: 2, num: 4 }, false]
 ])("a shard in flight counts only by its own frozen copy: the source keeps that of %s", (_, kept, isKept) => {
   const configs = [1, 2, 1, 2].map((group, n): Config => ({ num: n + 1, groups: [1, 2], holder: [group, group] }))
-  const placements = new Map([[1, { config: 4, awaits: [], leaving: [kept] }], [2, {
-    config: 4,
-    awaits: [1],
-    leaving: []
-  }]])
+  const placements = new Map([
+    [1, { config: 4, awaits: [], leaving: [kept] }],
+    [2, {
+      config: 4,
+      awaits: [1],
+      leaving: []
+    }]
+  ])
   expect(whyNotWhole(configs, placements) === undefined).toBe(isKept)
 })

@@ -117,9 +117,13 @@ test("of two frozen copies that one group has kept, the later one is taken", () 
 test("the data decides the number of shards, and the cluster file only before the first configuration", () => {
   expect(salvage(cutOf(new Map([[1, serving]])), 8).shards).toBe(3)
   const { absent, cut, emptyShards, shards: count } = salvage(cutOf(new Map(), []), 8)
-  expect([count, absent, emptyShards, [...cut.keys()], configsIn(controllerIn(cut))]).toEqual([8, [], [], [
-    "controller"
-  ], []])
+  expect([count, absent, emptyShards, [...cut.keys()], configsIn(controllerIn(cut))]).toEqual([
+    8,
+    [],
+    [],
+    ["controller"],
+    []
+  ])
 })
 
 test.each([true, false])(

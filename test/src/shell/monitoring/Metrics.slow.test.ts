@@ -52,10 +52,13 @@ const scrapeOf = (status: Partial<Status>, process?: ProcessFigures): string =>
   Effect.runSync(Effect.scoped(Effect.flatten(scraper(() => ({ ...blank, id: "s1", ...status }), process))))
 
 const withCertificates = (): string =>
-  scrapeOf({}, {
-    ...figures,
-    validities: [{ certificate: "server", from: 0, to: 5000 }, { certificate: "authority", from: 0, to: 9000 }]
-  })
+  scrapeOf(
+    {},
+    {
+      ...figures,
+      validities: [{ certificate: "server", from: 0, to: 5000 }, { certificate: "authority", from: 0, to: 9000 }]
+    }
+  )
 
 test("a scrape shows a stalled disk, a follower that does not catch up, memory and the expiry of certificates", () => {
   const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }

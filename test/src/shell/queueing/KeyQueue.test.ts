@@ -244,12 +244,11 @@ describe("A reservation", () => {
     const reserving = swapOn("ab", { step: "write", id: "r" })
     expect(swapIn(swapArguments(reserving, (text) => text))).toEqual(reserving)
     expect(encode({ time: 1, request: command(1, reserving) })).toBe(encode({ time: 1, request: write(1, "ab") }))
-    const malformed = [["reservation", "write", "r"], ["absent", "a", "reservation", "keep", "r"], [
-      "absent",
-      "a",
-      "reservation",
-      "read"
-    ]]
+    const malformed = [
+      ["reservation", "write", "r"],
+      ["absent", "a", "reservation", "keep", "r"],
+      ["absent", "a", "reservation", "read"]
+    ]
     for (const words of malformed) expect(swapIn(words), words.join(" ")).toBeUndefined()
   })
 })

@@ -118,15 +118,15 @@ it("a read with a callback gets the value, or the reason for a refusal", () => {
       const leader = yield* world.leader
       const read = (id: string, mode: ReadMode) =>
         Effect.callback<string | null>((resume) =>
-          world.replica(id)!.readThen!(mode, ({ data }) =>
-            valueOf(data, "k"), (answer) =>
-            resume(Effect.succeed(answer.type === "replied" ? answer.reply : answer.type)))
+          world.replica(id)!.readThen!(
+            mode,
+            ({ data }) => valueOf(data, "k"),
+            (answer) => resume(Effect.succeed(answer.type === "replied" ? answer.reply : answer.type))
+          )
         )
       for (const mode of readModes)
         expect(yield* read(leader, mode)).toBe("old")
-      const others = world.ids.filter((id) =>
-        id !== leader
-      )
+      const others = world.ids.filter((id) => id !== leader)
       for (const id of others) {
         expect(yield* read(id, "linearizable")).toBe("notLeader")
         // It has a word from the leader.

@@ -53,15 +53,18 @@ const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
     ["EVALSHA X 1 k 1 5000", "*2 | :3 | :5000"],
     ["PTTL k", ":5000"]
   ],
-  "rate-limit-redis, to look": [["EVALSHA X 1 k", "*2 | $-1 | :-2"], ["SET k 3 PX 50", "+OK"], [
-    "EVALSHA X 1 k",
-    "*2 | $1 | 3 | :50"
-  ]],
+  "rate-limit-redis, to look": [
+    ["EVALSHA X 1 k", "*2 | $-1 | :-2"],
+    ["SET k 3 PX 50", "+OK"],
+    ["EVALSHA X 1 k", "*2 | $1 | 3 | :50"]
+  ],
   limits: [["EVALSHA X 1 k 60 2", ":2"], ["TTL k", ":60"], 10_000, ["EVALSHA X 1 k 60 2", ":4"], ["TTL k", ":50"]],
-  "go-redis, to add to what is there": [["EVALSHA X 1 k 2", "$-1"], ["EXISTS k", ":0"], ["SET k 40", "+OK"], [
-    "EVALSHA X 1 k 2",
-    ":42"
-  ]],
+  "go-redis, to add to what is there": [
+    ["EVALSHA X 1 k 2", "$-1"],
+    ["EXISTS k", ":0"],
+    ["SET k 40", "+OK"],
+    ["EVALSHA X 1 k 2", ":42"]
+  ],
   "django-redis, to increment a key that exists": [
     ["EVALSHA X 1 k 2", "$-1"],
     ["EXISTS k", ":0"],
@@ -88,10 +91,13 @@ const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
     ["PTTL k", ":120"],
     ["EVALSHA X 1 k a soon 0", "-ERR value is not an integer or out of range"]
   ],
-  "redsync, to release": [["EVALSHA X 1 k a", ":-1"], ["SET k a", "+OK"], ["EVALSHA X 1 k b", ":0"], [
-    "EVALSHA X 1 k a",
-    ":1"
-  ], ["EXISTS k", ":0"]],
+  "redsync, to release": [
+    ["EVALSHA X 1 k a", ":-1"],
+    ["SET k a", "+OK"],
+    ["EVALSHA X 1 k b", ":0"],
+    ["EVALSHA X 1 k a", ":1"],
+    ["EXISTS k", ":0"]
+  ],
   "redsync, to keep or take": [
     ["EVALSHA X 1 k a 100", ":1"],
     50,
@@ -102,10 +108,12 @@ const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
     101,
     ["EVALSHA X 1 k b 900", ":1"]
   ],
-  "redislock, time left": [["EVALSHA X 1 k a", ":-3"], ["SET k a PX 70", "+OK"], ["EVALSHA X 1 k a", ":70"], [
-    "EVALSHA X 1 k b",
-    ":-3"
-  ]],
+  "redislock, time left": [
+    ["EVALSHA X 1 k a", ":-3"],
+    ["SET k a PX 70", "+OK"],
+    ["EVALSHA X 1 k a", ":70"],
+    ["EVALSHA X 1 k b", ":-3"]
+  ],
   "redislock, to take": [
     ["EVALSHA X 1 k tokenA 5 100", "+OK"],
     ["EVALSHA X 1 k other 5 100", "$-1"],

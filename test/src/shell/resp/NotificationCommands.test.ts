@@ -48,10 +48,10 @@ const start = (
     ask: () => Effect.never,
     watch: (at, { mode, prefix, shard }, _, onPart) =>
       Effect.callback((resume) => {
-        const handle = watchAt(at)({ prefix, shard, lists: mode !== "changes" }, {
-          send: (part) => (onPart(part), true),
-          end: (answer) => resume(Effect.succeed(answer))
-        })
+        const handle = watchAt(at)(
+          { prefix, shard, lists: mode !== "changes" },
+          { send: (part) => (onPart(part), true), end: (answer) => resume(Effect.succeed(answer)) }
+        )
         return Effect.sync(handle.close)
       })
   }

@@ -15,8 +15,9 @@ const connectTo = (gateway: MemoryGateway): Send => {
 
 const release = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
 
-const releaseWith = (name: string): string =>
-  `local ${name} = redis.call('get', KEYS[1]) if not ${name} or ${name} ~= ARGV[1] then return 0 end
+const releaseWith = (
+  name: string
+): string => `local ${name} = redis.call('get', KEYS[1]) if not ${name} or ${name} ~= ARGV[1] then return 0 end
    redis.call('del', KEYS[1]) return 1`
 
 describe("the script that releases a lock", () => {

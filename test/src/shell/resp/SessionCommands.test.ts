@@ -152,14 +152,14 @@ describe("session commands", () => {
       shards: 1000
     }
     const asked = "LOCKSTEP.READ linearizable {k}a {k}b"
-    await runDialogue([["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"], [
-      asked,
-      "-CROSSSLOT the keys are of several shards, which can't be looked at together"
-    ]], testServer(undefined, undefined, front))
-    await runDialogue([["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"], [
-      asked,
-      "*2 | $1 | a | $1 | b"
-    ]], testServer(undefined, undefined, { ...front, hashTags: true }))
+    await runDialogue([
+      ["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"],
+      [asked, "-CROSSSLOT the keys are of several shards, which can't be looked at together"]
+    ], testServer(undefined, undefined, front))
+    await runDialogue([
+      ["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"],
+      [asked, "*2 | $1 | a | $1 | b"]
+    ], testServer(undefined, undefined, { ...front, hashTags: true }))
   })
 
   test("LOCKSTEP.SERVERS lists the addresses of the servers in the latest configuration", async () => {

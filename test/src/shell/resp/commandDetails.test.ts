@@ -63,10 +63,10 @@ test.each([false, true])(
 test("error replies are counted by their first word", () => {
   const metrics = new RequestMetrics()
   for (const reply of [error("OOM full"), nil, error("OOM"), error("WHAT ever")]) metrics.count(reply)
-  expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [["OOM", 2], [
-    "other",
-    1
-  ]]])
+  expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [
+    ["OOM", 2],
+    ["other", 1]
+  ]])
 })
 
 test("a reply that waits for the store is counted, unless its client has left", async () => {

@@ -27,10 +27,12 @@ const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
 
 test("successive requests make successive configurations", async () => {
   const controller = new Controller()
-  const outcomes = await grant(controller, { type: "join", groups: [1, 2] }, { type: "move", shard: 1, group: 2 }, {
-    type: "leave",
-    groups: [2]
-  })
+  const outcomes = await grant(
+    controller,
+    { type: "join", groups: [1, 2] },
+    { type: "move", shard: 1, group: 2 },
+    { type: "leave", groups: [2] }
+  )
   expect(outcomes).toMatchObject([
     { type: "done", config: { num: 1, holder: [1, 1, 2, 2] } },
     { type: "done", config: { num: 2, holder: [2, 1, 2, 2] } },

@@ -242,10 +242,13 @@ describe("Recovery", () => {
       const work = (what: string) =>
         Effect.flatMap(nowMs, (at) => (started.push(`${Math.round(at - start)} ${what}`), Effect.sleep(50)))
       const queue = yield* Queue.unbounded<Unfinished | string>()
-      yield* recoverTransactions({ locked: queue, unfinished: () => unfinished }, {
-        free: (key) => Effect.andThen(work(key), Effect.fail({ _tag: "Unavailable", message: "" } as const)),
-        recover: ({ id, participants }) => work(`${id} in ${participants}`)
-      })
+      yield* recoverTransactions(
+        { locked: queue, unfinished: () => unfinished },
+        {
+          free: (key) => Effect.andThen(work(key), Effect.fail({ _tag: "Unavailable", message: "" } as const)),
+          recover: ({ id, participants }) => work(`${id} in ${participants}`)
+        }
+      )
       for (const [atMs, by] of blocked) yield* Effect.forkScoped(Effect.delay(Queue.offer(queue, by), atMs))
       yield* Effect.sleep(6_500)
       return started

@@ -69,18 +69,26 @@ const apart = { groups: { 1: two, 2: ["s3"] } }
 const grown = { groups: { 1: three, 2: ["s3"] } }
 
 test.for([
-  ["an empty directory takes the lists of its own groups", { fields: apart }, {
-    founders: { 1: two, controller: two },
-    confirmers: [two, two],
-    offers: { "groups.1": two, controller: two },
-    warns: []
-  }],
-  ["a group keeps its founders", { fields: { ...grown, controller: one }, logs: { 1: began(two) } }, {
-    founders: { 1: two, controller: one },
-    confirmers: [two, one],
-    offers: { "groups.1": two, controller: one },
-    warns: ["1"]
-  }],
+  [
+    "an empty directory takes the lists of its own groups",
+    { fields: apart },
+    {
+      founders: { 1: two, controller: two },
+      confirmers: [two, two],
+      offers: { "groups.1": two, controller: two },
+      warns: []
+    }
+  ],
+  [
+    "a group keeps its founders",
+    { fields: { ...grown, controller: one }, logs: { 1: began(two) } },
+    {
+      founders: { 1: two, controller: one },
+      confirmers: [two, one],
+      offers: { "groups.1": two, controller: one },
+      warns: ["1"]
+    }
+  ],
   [
     "a new log of the default controller has the founders of the lowest group",
     { id: "s3", fields: grown, logs: { 1: began(two, changedTo(three)) } },
@@ -111,18 +119,16 @@ test.for([
       warns: ["controller"]
     }
   ],
-  ["a server that joins offers no list that names it", { id: "s3", joins: true, fields: grown }, {
-    founders: {},
-    confirmers: [],
-    offers: {},
-    warns: []
-  }],
-  ["a server that joins still compares a controller of other servers", { id: "s3", joins: true, fields: apart }, {
-    founders: {},
-    confirmers: [],
-    offers: { controller: two },
-    warns: []
-  }],
+  [
+    "a server that joins offers no list that names it",
+    { id: "s3", joins: true, fields: grown },
+    { founders: {}, confirmers: [], offers: {}, warns: [] }
+  ],
+  [
+    "a server that joins still compares a controller of other servers",
+    { id: "s3", joins: true, fields: apart },
+    { founders: {}, confirmers: [], offers: { controller: two }, warns: [] }
+  ],
   [
     "the logs of groups that the server has left count for nothing",
     { id: "s3", fields: apart, logs: { controller: began(three), 1: began(three), 7: began(one, changedTo(three)) } },

@@ -136,9 +136,10 @@ describe.each(topologies)("%s", (topology) => {
           type: "error",
           text: "OOM the leader has no room for more watched keys"
         }])
-        expect((yield* mine("MULTI; SET O 1; EXEC; GET O")).slice(2)).toMatchObject([{ type: "error" }, {
-          type: "null"
-        }])
+        expect((yield* mine("MULTI; SET O 1; EXEC; GET O")).slice(2)).toMatchObject([
+          { type: "error" },
+          { type: "null" }
+        ])
         expect(yield* commits(theirs, "SET W 1")).toBe(true)
       })))
 })

@@ -80,12 +80,15 @@ export const serveFake = (
   replica: FakeReplica,
   limits: Partial<WatchLimits> = {}
 ): Effect.Effect<Watch, never, Scope.Scope> =>
-  serveWatches({
-    replicaOf: () => replica,
-    stores: Effect.sync(() => new Map(replica.state && [[0, replica.state]])),
-    elsewhere: () => Effect.succeed(elsewhere),
-    onLocked: (keys) => keys.forEach((key) => replica.locked.add(key))
-  }, { ...watchLimits(), ...limits })
+  serveWatches(
+    {
+      replicaOf: () => replica,
+      stores: Effect.sync(() => new Map(replica.state && [[0, replica.state]])),
+      elsewhere: () => Effect.succeed(elsewhere),
+      onLocked: (keys) => keys.forEach((key) => replica.locked.add(key))
+    },
+    { ...watchLimits(), ...limits }
+  )
 
 /** What a server shows of its watches beside their parts. */
 interface Outside {

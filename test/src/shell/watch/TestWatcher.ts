@@ -19,10 +19,10 @@ export class TestWatcher {
     { room = Infinity, ...more }: Partial<WatchRequest & { room: number }> = {}
   ) {
     this.room = room
-    this.handle = watch({ prefix, lists: true, ...more }, {
-      send: (part) => this.#receive(part),
-      end: (answer) => void (this.ending = answer)
-    })
+    this.handle = watch(
+      { prefix, lists: true, ...more },
+      { send: (part) => this.#receive(part), end: (answer) => void (this.ending = answer) }
+    )
   }
 
   get view(): Record<string, string> | undefined {

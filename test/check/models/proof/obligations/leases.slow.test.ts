@@ -46,21 +46,24 @@ describe.skipIf(solver === undefined)("the proof of leases (needs z3-solver)", (
   })
 
   test.for([
-    ["a leader does not record its TimeoutNow", "rule TransferAction", [
-      "spec/Transfer.tla",
-      "!.handedOver = TRUE",
-      "!.handedOver = FALSE"
-    ], ["src/raft/Transfer.ts", "handedOver: true", "handedOver: false"]],
-    ["a leader keeps its lease after TimeoutNow", "LeaseTakesQuorum", [
-      "spec/Read.tla",
-      "  /\\ ~ s.handedOver\n",
-      ""
-    ], ["src/raft/Read.ts", "!s.handedOver && ", ""]],
-    ["a new leader has a lease before it knows what is committed", "LeaseTakesQuorum", [
-      "spec/Read.tla",
-      "  /\\ KnowsCommitted(s)\n",
-      ""
-    ], ["src/raft/Read.ts", "!s.handedOver && KnowsCommitted(s)", "!s.handedOver"]],
+    [
+      "a leader does not record its TimeoutNow",
+      "rule TransferAction",
+      ["spec/Transfer.tla", "!.handedOver = TRUE", "!.handedOver = FALSE"],
+      ["src/raft/Transfer.ts", "handedOver: true", "handedOver: false"]
+    ],
+    [
+      "a leader keeps its lease after TimeoutNow",
+      "LeaseTakesQuorum",
+      ["spec/Read.tla", "  /\\ ~ s.handedOver\n", ""],
+      ["src/raft/Read.ts", "!s.handedOver && ", ""]
+    ],
+    [
+      "a new leader has a lease before it knows what is committed",
+      "LeaseTakesQuorum",
+      ["spec/Read.tla", "  /\\ KnowsCommitted(s)\n", ""],
+      ["src/raft/Read.ts", "!s.handedOver && KnowsCommitted(s)", "!s.handedOver"]
+    ],
     ["an accepted request does not reset the timer", "rule ReceiveAppendEntriesRequest", [
       "spec/Replication.tla",
       "lastNew, m.round)}, TRUE)",

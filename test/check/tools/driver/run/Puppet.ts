@@ -25,10 +25,13 @@ export const puppet = async ({ aside, first, traits: own, transport = "datagrams
   let id = 1000
   const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport, restart: true, compact: true, ...own }
   const stateOf = (server: number): State => states.get(server) ?? { ...blank, ...first }
-  const run = await Run.begin({
-    ask: (request) => request.op === "reset" ? { traits } : { state: stateOf(request.server), ...next },
-    close: () => {}
-  }, { servers: 3, seed: 1, aside })
+  const run = await Run.begin(
+    {
+      ask: (request) => request.op === "reset" ? { traits } : { state: stateOf(request.server), ...next },
+      close: () => {}
+    },
+    { servers: 3, seed: 1, aside }
+  )
   const act: Puppet["act"] = async (given, change = {}, effects = { sent: [{ id: id++, to: 1 }] }) => {
     const step: Step = typeof given === "number" ? { op: "tick", server: given, ms: 1 } : given
     states.set(step.server, { ...stateOf(step.server), ...change })

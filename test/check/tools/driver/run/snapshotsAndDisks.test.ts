@@ -123,10 +123,13 @@ describe("the order of applied entries", () => {
 
 describe("the state machine", () => {
   test.for(
-    [[[0, 0], "none"], [[2, 3], "none"], [[3, 6], "none"], [[3, 3], "MachineDiffers"], [
-      [4, 6],
-      "MachineDiffers"
-    ]] as const
+    [
+      [[0, 0], "none"],
+      [[2, 3], "none"],
+      [[3, 6], "none"],
+      [[3, 3], "MachineDiffers"],
+      [[4, 6], "MachineDiffers"]
+    ] as const
   )("three entries are committed, and a snapshot brings the machine %j", async ([machine, rule]) => {
     const it = await replicated(3)
     await it.act(3, { term: 1, ...snapshotAt(3), commit: 3, machine })

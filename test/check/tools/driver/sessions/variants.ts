@@ -65,10 +65,13 @@ export const classics: ReadonlyArray<Mistake> = [
 ]
 
 export const mistakes: ReadonlyArray<Mistake> = [
-  ["a new number after a timeout", "Client.timeout", "sessions", [refused, `if (!reply.ok) { ${retry}; return }`], [
-    `${rotate}\n`,
-    `${rotate}; this.seq++\n`
-  ]],
+  [
+    "a new number after a timeout",
+    "Client.timeout",
+    "sessions",
+    [refused, `if (!reply.ok) { ${retry}; return }`],
+    [`${rotate}\n`, `${rotate}; this.seq++\n`]
+  ],
   ["a new number after a refusal", "Client.receive", "sessions", [
     refused,
     "if (!reply.ok) { this.seq++; return this.timeout() }"
@@ -85,15 +88,21 @@ export const mistakes: ReadonlyArray<Mistake> = [
     "reply.seq !== this.seq || !reply.ok && !this.operation"
   ]],
   ["a refusal as a result", "Client.receive", "leader", [refused, `if (!reply.ok) reply = { ...reply, value: "" }`]],
-  ["a client that gives up", "Client.timeout", "leader", [refused, "if (!reply.ok) return"], [
-    rotate,
-    `this.operation = undefined; return this.host.finish("")`
-  ]],
+  [
+    "a client that gives up",
+    "Client.timeout",
+    "leader",
+    [refused, "if (!reply.ok) return"],
+    [rotate, `this.operation = undefined; return this.host.finish("")`]
+  ],
   ["a client that never retries", "Client.timeout", "leader", [rotate, "return"]],
-  ["a timeout that stays with a silent server", "Client.timeout", "leader", [rotate, ""], [
-    refused,
-    `if (!reply.ok) { ${retry}; return }`
-  ]],
+  [
+    "a timeout that stays with a silent server",
+    "Client.timeout",
+    "leader",
+    [rotate, ""],
+    [refused, `if (!reply.ok) { ${retry}; return }`]
+  ],
   ["a refusal that stays with a follower", "Client.receive", "leader", [refused, "if (!reply.ok) return this.send()"]],
   ["an empty result that is ignored", "Client.receive", "matching", ["if (!reply.ok)", "if (!reply.value)"]],
   ["a position in place of a server", "Client.call", "exercise", ["this.servers[this.guess]!", "this.guess"]],
@@ -126,10 +135,13 @@ export const mistakes: ReadonlyArray<Mistake> = [
   ["a waiter that is not noted", "Server.request", "matching", [wait, ""]],
   ["only the latest number as a duplicate", "Server.apply", "sessions", ["seq <= session.seq", "seq === session.seq"]],
   ["only earlier numbers as duplicates", "Server.apply", "sessions", ["seq <= session.seq", "seq < session.seq"]],
-  ["one session for all clients", "Server.apply", "sessions", ["sessions.get(client)", "sessions.get(0)"], [
-    "sessions.set(client",
-    "sessions.set(0"
-  ]],
+  [
+    "one session for all clients",
+    "Server.apply",
+    "sessions",
+    ["sessions.get(client)", "sessions.get(0)"],
+    ["sessions.set(client", "sessions.set(0"]
+  ],
   ["a table at the leader alone", "Server.apply", "sessions", [save, `if (this.host.isLeader()) ${save}`]],
   ["a late copy that lowers the session's number", "Server.apply", "sessions", [
     check,
@@ -145,10 +157,13 @@ export const mistakes: ReadonlyArray<Mistake> = [
   ["a no-op that is executed", "Server.apply", "exercise", ["request === null ? undefined : ", ""]],
   ["an append that replaces", "Server.apply", "sessions", ["this.value(operation.key) + ", ""]],
   ["a snapshot of live state", "Server.snapshot", "snapshots", [copy, "{ data: this.data, sessions: this.sessions }"]],
-  ["a snapshot of live sessions", "Server.snapshot", "snapshots", [
-    copy,
-    "{ data: new Map(this.data), sessions: new Map(this.sessions) }"
-  ], [save, "this.sessions.set(client, Object.assign(session ?? {}, { seq, value }))"]],
+  [
+    "a snapshot of live sessions",
+    "Server.snapshot",
+    "snapshots",
+    [copy, "{ data: new Map(this.data), sessions: new Map(this.sessions) }"],
+    [save, "this.sessions.set(client, Object.assign(session ?? {}, { seq, value }))"]
+  ],
   ["Maps through JSON", "Server.snapshot", "snapshots", [copy, `JSON.parse(JSON.stringify(${copy}))`]],
   ["a snapshot without the data", "Server.snapshot", "snapshots", ["data: this.data,", "data: new Map(),"]],
   ["a snapshot without the replies", "Server.snapshot", "snapshots", [
@@ -174,31 +189,37 @@ export const mistakes: ReadonlyArray<Mistake> = [
 export const variations: ReadonlyArray<readonly [name: string, ...edits: Edits]> = [
   ["the example"],
   ["a saved reply on arrival too", cached("known.seq === request.seq")],
-  ["gets outside the table, with a new number for a retry", [
-    check,
-    `if (operation.op === "get") return this.value(operation.key)\n${check}`
-  ], [rotate, `${rotate}; if (this.operation.op === "get") this.seq++`]],
+  [
+    "gets outside the table, with a new number for a retry",
+    [check, `if (operation.op === "get") return this.value(operation.key)\n${check}`],
+    [rotate, `${rotate}; if (this.operation.op === "get") this.seq++`]
+  ],
   ["the latest reply for a late copy", ["seq === session.seq ? session.value : undefined", "session.value"]],
   ["a reply from every server that applies", [wait, ""], ["this.waiting.get(index)", "request ?? undefined"]],
-  ["waiters by client", ["waiting.set(index", "waiting.set(request.client"], [
-    "waiting.get(index)",
-    "waiting.get(request?.client)"
-  ], ["waiting.delete(index)", "waiting.delete(request.client)"]],
+  [
+    "waiters by client",
+    ["waiting.set(index", "waiting.set(request.client"],
+    ["waiting.get(index)", "waiting.get(request?.client)"],
+    ["waiting.delete(index)", "waiting.delete(request.client)"]
+  ],
   ["a replaced request that is proposed again", [
     "this.host.reply(client, isSame",
     "if (!isSame) return this.request(waiter)\nthis.host.reply(client, isSame"
   ]],
   ["a client that ignores refusals", [refused, "if (!reply.ok) return"]],
-  ["a client that asks all servers", [refused, "if (!reply.ok) return"], [
-    "this.host.send(this.servers[this.guess]!",
-    "for (const server of this.servers) this.host.send(server"
-  ]],
+  [
+    "a client that asks all servers",
+    [refused, "if (!reply.ok) return"],
+    ["this.host.send(this.servers[this.guess]!", "for (const server of this.servers) this.host.send(server"]
+  ],
   ["a client that tries each server three times", [
     rotate,
     `if ((this.tries = (this.tries ?? 0) + 1) % 3 === 0) ${rotate}`
   ]],
-  ["a snapshot as JSON", [copy, "JSON.stringify([[...this.data], [...this.sessions]])"], [
-    "snapshot.data",
-    "new Map(JSON.parse(snapshot)[0])"
-  ], ["snapshot.sessions", "new Map(JSON.parse(snapshot)[1])"]]
+  [
+    "a snapshot as JSON",
+    [copy, "JSON.stringify([[...this.data], [...this.sessions]])"],
+    ["snapshot.data", "new Map(JSON.parse(snapshot)[0])"],
+    ["snapshot.sessions", "new Map(JSON.parse(snapshot)[1])"]
+  ]
 ]

@@ -130,10 +130,13 @@ export const illegal: ReadonlyArray<Mistake> = [
 
 /** The mistakes that keep a call, a migration or a deletion from its end. */
 export const endless: ReadonlyArray<Mistake> = [
-  ["a configuration that is skipped", "Server.reconfigure", "order", [query, "this.host.query()"], [
-    isNext,
-    "config.num <= this.config.num"
-  ]],
+  [
+    "a configuration that is skipped",
+    "Server.reconfigure",
+    "order",
+    [query, "this.host.query()"],
+    [isNext, "config.num <= this.config.num"]
+  ],
   ["only the latest configuration as a proposal", "Server.tick", "order", [query, "this.host.query()"]],
   ["a configuration before the shards have arrived", "Server.reconfigure", "order", [` || ${waits}`, ""]],
   [
@@ -257,10 +260,13 @@ export const others: ReadonlyArray<Mistake> = [
     "reply.seq !== this.request?.seq",
     "!this.request"
   ]],
-  ["a timeout that stays with a silent group", "Client.timeout", "routing", [requery, "timeout(): void {"], [
-    refused,
-    "if (!reply.ok) { this.config = this.host.query(); return this.timeout() }"
-  ]],
+  [
+    "a timeout that stays with a silent group",
+    "Client.timeout",
+    "routing",
+    [requery, "timeout(): void {"],
+    [refused, "if (!reply.ok) { this.config = this.host.query(); return this.timeout() }"]
+  ],
   ["a client that never retries", "Client.timeout", "routing", after("timeout(): void {", "return")],
   ["a configuration that is proposed once", "Server.tick", "order", [
     pull,
@@ -400,10 +406,11 @@ export const variations: ReadonlyArray<readonly [name: string, ...edits: Edits]>
       "snapshot = JSON.parse(snapshot, (_, it) => it?.map instanceof Array ? new Map(it.map) : it)"
     )
   ],
-  ["a snapshot with only the configuration's number", ["{ config: this.config,", "{ num: this.config.num,"], [
-    "snapshot.config",
-    "this.host.query(snapshot.num)"
-  ]],
+  [
+    "a snapshot with only the configuration's number",
+    ["{ config: this.config,", "{ num: this.config.num,"],
+    ["snapshot.config", "this.host.query(snapshot.num)"]
+  ],
   [
     "messages that change after their use",
     after(propose, "message.num = message.seq = -1"),

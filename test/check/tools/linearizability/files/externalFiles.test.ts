@@ -60,12 +60,10 @@ describe("missing or unreadable operations never give the verdict ok", () => {
 
   test("processes may have names", async () => {
     const events = (process: unknown) =>
-      JSON.stringify([{ process, type: "invoke", f: "read", value: null }, {
-        process,
-        type: "ok",
-        f: "read",
-        value: 2
-      }])
+      JSON.stringify([
+        { process, type: "invoke", f: "read", value: null },
+        { process, type: "ok", f: "read", value: 2 }
+      ])
     for (const process of ["0", "worker-1", 3]) {
       expect(await found(events(process))).toMatch(new RegExp(`^illegal register client "?${process}"?'s read`))
     }
@@ -469,15 +467,10 @@ describe("files of Jepsen and other tools are read without conversion", () => {
 
   test("a spreadsheet's table is refused with advice", async () => {
     for (const by of [",", ";", "\t"]) {
-      const rows = [["client", "op", "key", "value", "call", "return", "output"], [
-        "1",
-        "write",
-        "x",
-        "1",
-        "0",
-        "1",
-        ""
-      ]]
+      const rows = [
+        ["client", "op", "key", "value", "call", "return", "output"],
+        ["1", "write", "x", "1", "0", "1", ""]
+      ]
       expect(await found(rows.map((row) => row.join(by)).join("\r\n"))).toMatch(
         /^1: not a history .*; of a table, each row must become a line of JSON$/
       )
@@ -626,9 +619,15 @@ describe("a report names the likely cause of a violation or an error", () => {
 
   test("the library refuses a malformed operation and an invalid initial state", () => {
     const x = { client: 0, op: "read", key: "x", value: null, call: 0, return: 1, output: 0 }
-    const wrong = [{ return: undefined }, { return: -1 }, { call: "0" }, { client: "a" }, { output: undefined }, {
-      output: new Map([[1, 2]])
-    }, { value: NaN }]
+    const wrong = [
+      { return: undefined },
+      { return: -1 },
+      { call: "0" },
+      { client: "a" },
+      { output: undefined },
+      { output: new Map([[1, 2]]) },
+      { value: NaN }
+    ]
     for (const fields of wrong)
       expect(() => checkLinearizable([{ ...x, ...fields } as typeof x], register)).toThrow(
         /^operation 0 \(read of client .*\): \w+ must be/
@@ -663,11 +662,12 @@ describe("a report names the likely cause of a violation or an error", () => {
     expect(() => checkLinearizable(x("cas", { from: 1 }, true), cas)).toThrow("the value of cas must be [from, to]")
     expect(() => checkLinearizable(x("pop", null, 1), register)).toThrow('operation "pop" is unknown to model register')
     for (
-      const [model, op, value] of [[register, "read", 5], [cas, "read", 5], [kv, "get", "a"], [
-        counter,
-        "read",
-        5
-      ]] as const
+      const [model, op, value] of [
+        [register, "read", 5],
+        [cas, "read", 5],
+        [kv, "get", "a"],
+        [counter, "read", 5]
+      ] as const
     ) {
       expect(checkLinearizable(x(op, null, value), model.from!(value)!).verdict).toBe("ok")
       expect(checkLinearizable(x(op, null, value), model).verdict).toBe("illegal")

@@ -14,9 +14,10 @@ const asText = (state) => JSON.stringify([...state])
 const byIdentity = {
   "includes": club((all, user) => all.includes(user)),
   "=== on the whole state": sequential(null, { join: (owner, user) => [user, owner !== user] }),
-  "a push in place": sequential({ all: [] }, {
-    join: (state, user) => [state, !state.all.includes(user) && state.all.push(user) > 0]
-  }),
+  "a push in place": sequential(
+    { all: [] },
+    { join: (state, user) => [state, !state.all.includes(user) && state.all.push(user) > 0] }
+  ),
   "a change to the member that it finds": sequential([], {
     join: (all, user) => {
       const member = all.find((each) => each === user)
@@ -24,14 +25,16 @@ const byIdentity = {
       return member === undefined ? [[...all, user], true] : [all, false]
     }
   }),
-  "a Set": sequential(new Set(), { join: (all, user) => [new Set(all).add(user), !all.has(user)] }, {
-    equal: isDeepStrictEqual,
-    hash: asText
-  }),
-  "the keys of a Map": sequential(new Map(), { join: (all, user) => [new Map(all).set(user, 1), !all.has(user)] }, {
-    equal: isDeepStrictEqual,
-    hash: asText
-  })
+  "a Set": sequential(
+    new Set(),
+    { join: (all, user) => [new Set(all).add(user), !all.has(user)] },
+    { equal: isDeepStrictEqual, hash: asText }
+  ),
+  "the keys of a Map": sequential(
+    new Map(),
+    { join: (all, user) => [new Map(all).set(user, 1), !all.has(user)] },
+    { equal: isDeepStrictEqual, hash: asText }
+  )
 }
 
 describe.each(Object.entries(entries))("%s", (_, verdictOn) => {

@@ -12,23 +12,26 @@ import { Random } from "../../../../../check/tools/support/Random.ts"
 
 const op = (client, op, value, call, end, output = null) => ({ client, op, key: "k", value, call, return: end, output })
 const inTurn = (calls) => calls.map(([name, value, output], i) => op(0, name, value, 2 * i, 2 * i + 1, output))
-const names = sequential({}, {
-  add: (all, name) => [{ ...all, [name]: 1 }, null],
-  del: ({ ...all }, name) => (delete all[name], [all, null]),
-  list: (all) => [all, Object.keys(all)],
-  evict: (all) => [Object.fromEntries(Object.entries(all).slice(1)), null],
-  count: (all) => [all, Object.keys(all).length]
-})
+const names = sequential(
+  {},
+  {
+    add: (all, name) => [{ ...all, [name]: 1 }, null],
+    del: ({ ...all }, name) => (delete all[name], [all, null]),
+    list: (all) => [all, Object.keys(all)],
+    evict: (all) => [Object.fromEntries(Object.entries(all).slice(1)), null],
+    count: (all) => [all, Object.keys(all).length]
+  }
+)
 
 const online = (history, model, options) => {
   const checker = new OnlineChecker(model, options)
   const tickets = new Map()
   const events = history.flatMap((
     x
-  ) => [[x.call, () => tickets.set(x, checker.invoke(x, x.call))], [
-    x.return,
-    () => checker.complete(tickets.get(x), x.return, x.output)
-  ]])
+  ) => [
+    [x.call, () => tickets.set(x, checker.invoke(x, x.call))],
+    [x.return, () => checker.complete(tickets.get(x), x.return, x.output)]
+  ])
   for (const [, take] of events.sort(([a], [b]) => a - b)) take()
   return checker.result()
 }
@@ -45,10 +48,11 @@ const randomHistory = (random, model = names, ops = ["add", "add", "add", "del",
   })
 }
 
-describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", checkSequential], [
-  "OnlineChecker",
-  online
-]])("%s", (_, check) => {
+describe.each([
+  ["checkLinearizable", checkLinearizable],
+  ["checkSequential", checkSequential],
+  ["OnlineChecker", online]
+])("%s", (_, check) => {
   const again = [["add", "a"], ["add", "b"], ["del", "a"], ["add", "a"]]
 
   test.each([[["a", "b"], "illegal"], [["b", "a"], "ok"]])(
@@ -87,17 +91,20 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
   test.each([["repeated", "ok"], ["paid", "illegal"]])(
     "takes a retry that is %s, after 40 payments, for %s",
     (last, verdict) => {
-      const model = sequential({ paid: {}, latest: null }, {
-        pay: ({ latest, paid }, [id, body]) =>
-          id in paid
-            ? [
-              { paid, latest },
-              [paid[id], latest].every((old) => JSON.stringify(old) === JSON.stringify(body))
-                ? "repeated"
-                : "conflict"
-            ]
-            : [{ paid: { ...paid, [id]: body }, latest: body }, "paid"]
-      })
+      const model = sequential(
+        { paid: {}, latest: null },
+        {
+          pay: ({ latest, paid }, [id, body]) =>
+            id in paid
+              ? [
+                { paid, latest },
+                [paid[id], latest].every((old) => JSON.stringify(old) === JSON.stringify(body))
+                  ? "repeated"
+                  : "conflict"
+              ]
+              : [{ paid: { ...paid, [id]: body }, latest: body }, "paid"]
+        }
+      )
       const body = { to: "anna", amount: 1 }
       const pays = Array.from({ length: 40 }, (_, i) => op(i % 2, "pay", [`p${i}`, body], 2 * i, 2 * i + 3, "paid"))
       expect(check([...pays, op(0, "pay", ["p0", body], 99, 100, last)], model).verdict).toBe(verdict)
@@ -107,13 +114,16 @@ describe.each([["checkLinearizable", checkLinearizable], ["checkSequential", che
   test.each([[["xa", "xb"]], [["xb", "xa"]]])(
     "allows %j after the order has passed to renamed keys in another object",
     (list) => {
-      const model = sequential({ from: {}, to: { p: 1, q: 1 } }, {
-        add: ({ from, to }, name) => [{ from: { ...from, [name]: 1 }, to }, null],
-        rename: (
-          { from }
-        ) => [{ from: {}, to: Object.fromEntries(Object.keys(from).map((key) => [`x${key}`, 1])) }, null],
-        list: (state) => [state, Object.keys(state.to)]
-      })
+      const model = sequential(
+        { from: {}, to: { p: 1, q: 1 } },
+        {
+          add: ({ from, to }, name) => [{ from: { ...from, [name]: 1 }, to }, null],
+          rename: (
+            { from }
+          ) => [{ from: {}, to: Object.fromEntries(Object.keys(from).map((key) => [`x${key}`, 1])) }, null],
+          list: (state) => [state, Object.keys(state.to)]
+        }
+      )
       const adds = [op(2, "list", null, 0, 1, ["p", "q"]), op(0, "add", "a", 2, 9), op(1, "add", "b", 3, 8)]
       expect(check([...adds, op(2, "rename", null, 10, 11), op(2, "list", null, 12, 13, list)], model).verdict).toBe(
         "ok"
@@ -276,10 +286,13 @@ test("the explanation of twenty inserts with one id runs the model a bounded num
 })
 
 test("a rare dependence on the order is also found in a large state", () => {
-  const model = sequential({ line: {}, catalogue: Array.from({ length: 500 }, (_, id) => ({ id })) }, {
-    join: (state, guest) => [{ ...state, line: { ...state.line, [guest]: true } }, null],
-    isThird: (state, guest) => [state, Object.keys(state.line)[2] === guest]
-  })
+  const model = sequential(
+    { line: {}, catalogue: Array.from({ length: 500 }, (_, id) => ({ id })) },
+    {
+      join: (state, guest) => [{ ...state, line: { ...state.line, [guest]: true } }, null],
+      isThird: (state, guest) => [state, Object.keys(state.line)[2] === guest]
+    }
+  )
   const history = [
     ...[..."abcdef"].map((guest, i) => op(i, "join", guest, i, 50 + i)),
     op(0, "isThird", "a", 99, 100, true)

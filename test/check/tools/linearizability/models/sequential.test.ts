@@ -169,10 +169,11 @@ describe("A function that changes its state in place", () => {
     }
   }
   const ofList = (push) =>
-    sequential({ list: new List([]) }, {
-      push: ({ list }, n) => [{ list: push(list, n) }, null],
-      list: (state) => [state, state.list.items]
-    }, byText(({ list }) => list.items.join()))
+    sequential(
+      { list: new List([]) },
+      { push: ({ list }, n) => [{ list: push(list, n) }, null], list: (state) => [state, state.list.items] },
+      byText(({ list }) => list.items.join())
+    )
 
   test("is refused if it changes an instance of a class, which a pure function may use", () => {
     const pure = ofList((list, n) => new List([...list.items, n]))

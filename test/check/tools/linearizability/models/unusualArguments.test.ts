@@ -42,14 +42,18 @@ describe("an argument", () => {
   test.each([["in place", (state) => state], ["in a clone", structuredClone]])(
     "that is a date keeps its time if the model changes an equal one %s",
     async (_, copy) => {
-      const leases = sequential([], {
-        grant: (ends, end) => [[...ends, end], null],
-        extendFirst: (state) => {
-          const ends = copy(state)
-          ends[0]?.setTime(5)
-          return [ends, ends.map(Number)]
-        }
-      }, { hash: JSON.stringify })
+      const leases = sequential(
+        [],
+        {
+          grant: (ends, end) => [[...ends, end], null],
+          extendFirst: (state) => {
+            const ends = copy(state)
+            ends[0]?.setTime(5)
+            return [ends, ends.map(Number)]
+          }
+        },
+        { hash: JSON.stringify }
+      )
       const use = async (client) => {
         await client.grant(new Date(0))
         await client.grant(new Date(0))

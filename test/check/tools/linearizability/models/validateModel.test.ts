@@ -134,21 +134,20 @@ describe("a correct model is accepted", () => {
   const absent = (x: Operation, state: Json) => x.output === (state !== null)
   test.each<readonly [what: string, model: Model, more: ReadonlyArray<Call>]>([
     ["whose states are null now and then", own(step), [["write", null, null], ["read", null, null]]],
-    ["that deletes", own((state, x) => (x.op === "delete" ? (absent(x, state) ? null : undefined) : step(state, x))), [[
-      "delete",
-      null,
-      true
-    ], ["read", null, null]]],
+    ["that deletes", own((state, x) => (x.op === "delete" ? (absent(x, state) ? null : undefined) : step(state, x))), [
+      ["delete", null, true],
+      ["read", null, null]
+    ]],
     [
       "that believes a delete",
       own((state, x) => (x.op === "delete" ? (x.output === false ? state : null) : step(state, x))),
       [["delete", null, true], ["read", null, null]]
     ],
-    ["whose states are true and false", own(step), [["write", false, null], ["read", null, false], [
-      "write",
-      true,
-      null
-    ]]],
+    ["whose states are true and false", own(step), [
+      ["write", false, null],
+      ["read", null, false],
+      ["write", true, null]
+    ]],
     [
       "whose compare-and-sets may fail for no reason",
       own((state, x) => {
@@ -158,11 +157,10 @@ describe("a correct model is accepted", () => {
       }),
       [["cas", [2, null], false], ["cas", [2, null], true], ["read", null, null]]
     ],
-    ["whose answers make the state", own((state, x) => (x.op === "next" ? x.output : step(state, x))), [[
-      "next",
-      null,
-      7
-    ], ["read", null, 7]]],
+    ["whose answers make the state", own((state, x) => (x.op === "next" ? x.output : step(state, x))), [
+      ["next", null, 7],
+      ["read", null, 7]
+    ]],
     [
       "whose states are large",
       own((state, x) => {

@@ -14,10 +14,10 @@ test("a call that each key repeats is searched once, and replayed for each key",
 })
 
 test("each key lists its names in its own order", () => {
-  const model = sequential({}, {
-    add: (all, name) => [{ ...all, [name]: 1 }, null],
-    list: (all) => [all, Object.keys(all).join("")]
-  })
+  const model = sequential(
+    {},
+    { add: (all, name) => [{ ...all, [name]: 1 }, null], list: (all) => [all, Object.keys(all).join("")] }
+  )
   const cases = [["ab", "ab"], ["ab", "ba"], ["ba", "ab"], ["ba", "ba"]]
   for (const keys of cases.flatMap((x) => cases.flatMap((y) => cases.map((z) => [x, y, z])))) {
     const history = keys.flatMap(([added, listed], k) => [

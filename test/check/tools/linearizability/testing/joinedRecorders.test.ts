@@ -12,9 +12,10 @@ const library = new URL("../../../../../entries/linearizability.ts", import.meta
 
 /** A new recorder records each `[op, value, output]`. The function also runs in another process, as its source text. */
 const record = async (recorder, calls) => {
-  const { send } = recorder.wrap({ send: async (call) => call[2] }, {
-    send: ([op, value]) => ({ op, key: "x", value })
-  })
+  const { send } = recorder.wrap(
+    { send: async (call) => call[2] },
+    { send: ([op, value]) => ({ op, key: "x", value }) }
+  )
   for (const call of calls) await send(call)
   return recorder.history().operations()
 }

@@ -18,10 +18,13 @@ describe("the function output", () => {
   const recorded = async ({ lost, output, reply = (row) => row }) => {
     const [rows, checker] = [new Map(), checkerOf(kv)]
     const recorder = new Recorder({ online: { checker, onViolation() {} } })
-    const client = recorder.wrap({
-      put: async (key, text) => void (key === lost || rows.set(key, { text })),
-      get: async (key) => reply(rows.get(key), key)
-    }, { put: (key, value) => ({ op: "put", key, value }), get: (key) => ({ op: "get", key, output }) })
+    const client = recorder.wrap(
+      {
+        put: async (key, text) => void (key === lost || rows.set(key, { text })),
+        get: async (key) => reply(rows.get(key), key)
+      },
+      { put: (key, value) => ({ op: "put", key, value }), get: (key) => ({ op: "get", key, output }) }
+    )
     for (const key of ["a", "b"]) await client.put(key, "1").then(() => client.get(key)).catch(() => {})
     return { offline: () => assertLinearizable(recorder.history(), kv), online: () => checker.result().verdict }
   }

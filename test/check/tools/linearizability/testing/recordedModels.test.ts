@@ -36,9 +36,11 @@ const record = async (name: string, random: Random, forgets: boolean) => {
       await latency()
       return output
     }
-    const recorded = recorder.wrap({ call }, { call: (op, value) => ({ op, key: "k", value }) }, {
-      keepsNumber: name.endsWith("lock")
-    })
+    const recorded = recorder.wrap(
+      { call },
+      { call: (op, value) => ({ op, key: "k", value }) },
+      { keepsNumber: name.endsWith("lock") }
+    )
     for (let n = 0; n < 6; n++) {
       const [op, value = null] = random.of(calls(1 + random.below(4)))
       await recorded.call(op, value).catch((error) => {

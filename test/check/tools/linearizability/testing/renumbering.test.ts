@@ -172,10 +172,11 @@ test.for([[false, "ok"], [true, "illegal"], [undefined, "unknown"]])(
       write: async (value) => value === 2 ? Promise.reject(new Error("no reply")) : null,
       read: async () => null
     }
-    const client = recorder.wrap(service, {
-      write: (value) => ({ op: "write", key: "x", value }),
-      read: () => ({ op: "read", key: "x" })
-    }, { keepsNumber })
+    const client = recorder.wrap(
+      service,
+      { write: (value) => ({ op: "write", key: "x", value }), read: () => ({ op: "read", key: "x" }) },
+      { keepsNumber }
+    )
     await client.write(1)
     await client.write(2).catch(() => {})
     await client.read()

@@ -8,15 +8,18 @@ const { assertLinearizable, NotLinearizable, Recorder, sequential } = library
 
 type Name = "anna" | "bob"
 
-const bank = sequential({ anna: 10, bob: 0 }, {
-  transfer: (accounts, from: Name, to: Name, amount = 1) => {
-    if (accounts[from] < amount) return [accounts, "refused"]
-    accounts[from] -= amount
-    accounts[to] += amount
-    return [accounts, "done"]
-  },
-  balances: (accounts) => [accounts, accounts]
-})
+const bank = sequential(
+  { anna: 10, bob: 0 },
+  {
+    transfer: (accounts, from: Name, to: Name, amount = 1) => {
+      if (accounts[from] < amount) return [accounts, "refused"]
+      accounts[from] -= amount
+      accounts[to] += amount
+      return [accounts, "done"]
+    },
+    balances: (accounts) => [accounts, accounts]
+  }
+)
 
 const testBank = async (hasRace: boolean): Promise<void> => {
   const stored = { anna: 10, bob: 0 }

@@ -60,31 +60,32 @@ const isSurelyFinal: typeof isFinal = (read, history) =>
   isFinal(read, history) && (read.final === true || !history.some((x) => x.op === "read" && precedes(read, x)))
 
 /** `explains` gets a read, every choice of updates that it may have seen, and whether it must have converged. */
-const convergence = (
-  explains: (
-    read: Operation,
-    choices: ReadonlyArray<ReadonlyArray<Operation>>,
-    mustConverge: boolean,
-    history: ReadonlyArray<Operation>
-  ) => boolean
-): Definition =>
-(history) => {
-  const isRight = (counts: typeof isFinal) =>
-    readsOf(history).every((read) => {
-      const possible = updatesOf(history).filter((x) => !precedes(read, x))
-      const required = counts(read, history) ? possible.filter(isAnswered) : []
-      return explains(
-        read,
-        subsets(possible).filter((seen) => required.every((x) => seen.includes(x))),
-        counts(read, history),
-        history
-      )
-    })
-  const isSeen = readsOf(history).some(({ output }) => !["0", "[]"].includes(JSON.stringify(output)))
-  const hasUpdate = isSeen || updatesOf(history).some(isAnswered)
-  if (!isRight(isSurelyFinal)) return "illegal"
-  return isRight(isFinal) && hasUpdate && readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
-}
+const convergence =
+  (
+    explains: (
+      read: Operation,
+      choices: ReadonlyArray<ReadonlyArray<Operation>>,
+      mustConverge: boolean,
+      history: ReadonlyArray<Operation>
+    ) => boolean
+  ): Definition =>
+  (history) => {
+    const isRight = (counts: typeof isFinal) =>
+      readsOf(history).every((read) => {
+        const possible = updatesOf(history).filter((x) => !precedes(read, x))
+        const required = counts(read, history) ? possible.filter(isAnswered) : []
+        return explains(
+          read,
+          subsets(possible).filter((seen) => required.every((x) => seen.includes(x))),
+          counts(read, history),
+          history
+        )
+      })
+    const isSeen = readsOf(history).some(({ output }) => !["0", "[]"].includes(JSON.stringify(output)))
+    const hasUpdate = isSeen || updatesOf(history).some(isAnswered)
+    if (!isRight(isSurelyFinal)) return "illegal"
+    return isRight(isFinal) && hasUpdate && readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
+  }
 
 export const setDefinition: Definition = convergence((read, choices, mustConverge, history) => {
   const elements = new Set(read.output as ReadonlyArray<Json>)

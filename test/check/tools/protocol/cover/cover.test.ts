@@ -167,9 +167,11 @@ test.each([
 ])("an implementation that %s is reported, and each instance is stopped once", async (_, own, verdict, text) => {
   const [started, stopped] = [[], []]
   const start = async () => started[started.push(await own.start()) - 1]
-  const finding = await cover(counter(2), { ...own, start, stop: (it) => stopped.push(started.indexOf(it)) }, {
-    callTimeoutMs: 20
-  })
+  const finding = await cover(
+    counter(2),
+    { ...own, start, stop: (it) => stopped.push(started.indexOf(it)) },
+    { callTimeoutMs: 20 }
+  )
   expect(finding.verdict).toBe(verdict)
   expect(textOf(finding)).toMatch(text)
   expect(stopped).toEqual([...started.keys()])
@@ -185,10 +187,11 @@ test("the signal ends a call that hangs, and the instance is stopped", async () 
   const controller = new AbortController()
   let stops = 0
   const hanging = withUp(() => never(controller.abort()))
-  const finding = await cover(counter(2), { ...hanging, stop: () => stops++ }, {
-    signal: controller.signal,
-    callTimeoutMs: Infinity
-  })
+  const finding = await cover(
+    counter(2),
+    { ...hanging, stop: () => stops++ },
+    { signal: controller.signal, callTimeoutMs: Infinity }
+  )
   expect([finding.limit, stops]).toEqual(["signal", 1])
 })
 

@@ -59,12 +59,15 @@ test("counts, verdicts and the lengths of counterexamples are those of a naive s
         sometimes: { P: isAt(marked) },
         everyStep: { P: stepHolds }
       }
-      const { behaviour, counts, verdict } = await explore<any>({
-        init,
-        actions: Object.fromEntries(rules.map((given, r) => [`A${r}`, each([0, 1], stepBy(given))])),
-        within,
-        ...(kind === "deadlock" ? {} : { [kind]: properties[kind] })
-      }, { deadlock: kind === "deadlock" })
+      const { behaviour, counts, verdict } = await explore<any>(
+        {
+          init,
+          actions: Object.fromEntries(rules.map((given, r) => [`A${r}`, each([0, 1], stepBy(given))])),
+          within,
+          ...(kind === "deadlock" ? {} : { [kind]: properties[kind] })
+        },
+        { deadlock: kind === "deadlock" }
+      )
       seen.add(`${kind} ${verdict}`)
       const unreached = [...found.values()].every(({ s }) => within(s)) ? "violated" : "undecided"
       const isStill = init.filter(within).every((s) => stepsFrom(s).every(({ state: to }) => text(to) === text(s)))

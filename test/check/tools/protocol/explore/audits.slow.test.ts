@@ -57,11 +57,14 @@ test("a level is refused with walks", async () => {
 
 describe("with the quick audit, in a late call of a function that reads many times", () => {
   const late = (rare: (s: any) => any) =>
-    explore<any>({
-      init: [{ n: 0, flag: false }],
-      actions: { Up: each([...Array(20).keys()], (s: any) => s.n === 300 ? rare(s) : s.n < 300 && { n: s.n + 1 }) },
-      always: { Down: (s) => !s.flag }
-    }, { audit: "quick" })
+    explore<any>(
+      {
+        init: [{ n: 0, flag: false }],
+        actions: { Up: each([...Array(20).keys()], (s: any) => s.n === 300 ? rare(s) : s.n < 300 && { n: s.n + 1 }) },
+        always: { Down: (s) => !s.flag }
+      },
+      { audit: "quick" }
+    )
 
   test.each<[string, (s: any) => unknown]>([
     [`"flg" is not a variable`, (s) => s.flg],

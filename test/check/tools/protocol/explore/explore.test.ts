@@ -141,9 +141,10 @@ describe("symmetry", () => {
         symmetry.at(-1)!,
         (s: any, a, b) => a !== b && { links: new Set(s.links).add(new Set([a, b])) }
       )
-      const finding = await explore<any>({ init: [{ links: new Set() }], actions: { Link }, symmetry }, {
-        deadlock: true
-      })
+      const finding = await explore<any>(
+        { init: [{ links: new Set() }], actions: { Link }, symmetry },
+        { deadlock: true }
+      )
       expect([finding.counts.states, finding.notes]).toEqual([states, [
         expect.stringContaining("in every explored class"),
         expect.stringMatching(/^assumes that equal states behave alike/)

@@ -92,11 +92,14 @@ Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node 
   })
 
   test("steps have names and arguments, and a step that TLC generates twice is there twice", async () => {
-    expect(await it.labels()).toEqual([["Twice"], ["Twice"], ["Within", "?"], ["Outer"], ["Add", "n1", 1], [
-      "Add",
-      "n2",
-      1
-    ]])
+    expect(await it.labels()).toEqual([
+      ["Twice"],
+      ["Twice"],
+      ["Within", "?"],
+      ["Outer"],
+      ["Add", "n1", 1],
+      ["Add", "n2", 1]
+    ])
   })
 
   test("the outermost listed operator names a step", async () => {

@@ -86,12 +86,10 @@ export const redisClients: ReadonlyArray<RedisClient> = [
     name: "redis-py",
     needs: join(folder, "python/bin/pip"),
     command: [join(folder, "python/bin/python"), join(here, "redis-py.py")],
-    install: [["python3", "-m", "venv", "python"], [
-      "python/bin/pip",
-      "install",
-      "-q",
-      `redis==${versions["redis-py"]}`
-    ]]
+    install: [
+      ["python3", "-m", "venv", "python"],
+      ["python/bin/pip", "install", "-q", `redis==${versions["redis-py"]}`]
+    ]
   },
   {
     name: "go-redis",

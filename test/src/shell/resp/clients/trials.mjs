@@ -45,45 +45,49 @@ export const trials = async (mode, client) => {
   )
   await check(
     "a lock is released by its holder",
-    async () => [[
-      await client.evaluate(release, "lock", "b"),
-      await client.evaluate(release, "lock", "a"),
-      await client.get("lock")
-    ], [0, 1, null]]
+    async () => [
+      [
+        await client.evaluate(release, "lock", "b"),
+        await client.evaluate(release, "lock", "a"),
+        await client.get("lock")
+      ],
+      [0, 1, null]
+    ]
   )
   await check("a pipeline", async () => [await client.pipeline([["p1", "v"], ["p2", "v"], ["p3", "v"]]), true])
   await check(
     "a transaction takes effect at one moment",
-    async () => [[await client.transaction([["t1", "v"], ["t2", "w"]]), await client.getAll(["t1", "t2"])], [[
-      "OK",
-      "OK"
-    ], ["v", "w"]]]
+    async () => [
+      [await client.transaction([["t1", "v"], ["t2", "w"]]), await client.getAll(["t1", "t2"])],
+      [["OK", "OK"], ["v", "w"]]
+    ]
   )
   await check(
     "a transaction is refused when a watched key has changed",
-    async () => [[
-      await client.watched("w", () => {}),
-      await client.watched("w", () => client.set("w", "another")),
-      await client.get("w")
-    ], [true, false, "another"]]
+    async () => [
+      [
+        await client.watched("w", () => {}),
+        await client.watched("w", () => client.set("w", "another")),
+        await client.get("w")
+      ],
+      [true, false, "another"]
+    ]
   )
   await check("counters", async () => {
     await client.remove(["c"])
-    return [[await client.add("c", 1), await client.add("c", 41), await client.add("c", -2), await client.get("c")], [
-      1,
-      42,
-      40,
-      "40"
-    ]]
+    return [
+      [await client.add("c", 1), await client.add("c", 41), await client.add("c", -2), await client.get("c")],
+      [1, 42, 40, "40"]
+    ]
   })
   await check("several keys at once, and all of them", async () => {
     const pairs = Array.from({ length: 30 }, (_, n) => [`several ${n}`, `${n}`])
     await client.setAll(pairs)
     const found = await client.scan("several *")
-    return [[await client.getAll(pairs.map(([key]) => key)), found.sort()], [
-      pairs.map(([, value]) => value),
-      pairs.map(([key]) => key).sort()
-    ]]
+    return [
+      [await client.getAll(pairs.map(([key]) => key)), found.sort()],
+      [pairs.map(([, value]) => value), pairs.map(([key]) => key).sort()]
+    ]
   })
   await check("keys that end, and a lock with a time limit", async () => {
     await client.remove(["e", "limited"])

@@ -20,10 +20,11 @@ test("each of 54 commands has a recorded reply that is not an error", () => {
 test.each(["*1\r\n:-1\r\n", "*1\r\n:100\r\n"])(
   "the comparison detects a different reply within EXEC: %j",
   async (reply) => {
-    const exchanges: ReadonlyArray<Exchange> = [[["MULTI"], "+OK\r\n"], [["TTL", "a"], "+QUEUED\r\n"], [
-      ["EXEC"],
-      reply
-    ]]
+    const exchanges: ReadonlyArray<Exchange> = [
+      [["MULTI"], "+OK\r\n"],
+      [["TTL", "a"], "+QUEUED\r\n"],
+      [["EXEC"], reply]
+    ]
     expect(await differencesFrom(exchanges, lockstep())).toHaveLength(1)
   }
 )

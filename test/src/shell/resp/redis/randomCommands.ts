@@ -81,10 +81,12 @@ const patterns = ["*", "?", "a*", "[ab]", "[^a]", "[a-c]", "{t}*", "a\\*b", "", 
 type Words = ReadonlyArray<Bytes>
 
 const lasting = (random: Random): Words =>
-  random.of([[], [random.of(["EX", "PX", "ex"]), random.of(lives)], ["EXAT", random.of(seconds)], [
-    "PXAT",
-    random.of(moments)
-  ]])
+  random.of([
+    [],
+    [random.of(["EX", "PX", "ex"]), random.of(lives)],
+    ["EXAT", random.of(seconds)],
+    ["PXAT", random.of(moments)]
+  ])
 
 const several = (random: Random, words: () => Words, most = 3): Words =>
   Array.from({ length: 1 + random.below(most) }, words).flat()
@@ -120,11 +122,12 @@ const onKeys: ReadonlyArray<(random: Random) => Words> = [
   (r) => [r.of(["GETRANGE", "SUBSTR"]), r.of(keys), r.of(places), r.of(places)],
   (r) => ["SETRANGE", r.of(keys), r.of(places.slice(0, -3)), r.of(["", "ab", "\0"])],
   (r) =>
-    r.of([["EXPIRE", r.of(keys), r.of(lives)], ["PEXPIRE", r.of(keys), r.of(lives)], [
-      "EXPIREAT",
-      r.of(keys),
-      r.of(seconds)
-    ], ["PEXPIREAT", r.of(keys), r.of(moments)]]),
+    r.of([
+      ["EXPIRE", r.of(keys), r.of(lives)],
+      ["PEXPIRE", r.of(keys), r.of(lives)],
+      ["EXPIREAT", r.of(keys), r.of(seconds)],
+      ["PEXPIREAT", r.of(keys), r.of(moments)]
+    ]),
   // No two ends lie so close together that it matters when the commands came.
   (
     r
