@@ -1,6 +1,6 @@
 module jmsadair
 
-go 1.25
+go 1.27
 
 require (
 	github.com/jmsadair/raft v0.2.0

@@ -1,6 +1,6 @@
 module seaweedfs
 
-go 1.25
+go 1.27
 
 require (
 	github.com/seaweedfs/raft v1.2.4

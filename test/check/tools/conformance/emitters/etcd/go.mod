@@ -1,6 +1,6 @@
 module lockstep/conformance/etcd-3.6
 
-go 1.23
+go 1.27
 
 require go.etcd.io/raft/v3 v3.6.0
 
