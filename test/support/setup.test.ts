@@ -1,10 +1,11 @@
 // Goal: a run has one seed, no silent skip and no leftover directory. Method: runs of Vitest on a small project.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { Random } from "../../check/tools/support/Random.ts"
+import { runDetailsOf } from "../../check/tools/support/fastCheck.ts"
 import { seed } from "./seed.ts"
 import { temporaryDirectory } from "./temporary.ts"
 
@@ -24,9 +25,9 @@ const run = (name: string, text: string, variables: Readonly<Record<string, stri
   return { cwd, ...spawnSync(process.execPath, args, { cwd, encoding: "utf8", env: { ...process.env, ...variables } }) }
 }
 
-test("properties and Math.random start from the seed", () => {
+test("properties and Math.random start from the seed", async () => {
   expect(Math.random()).toBe(new Random(seed).fraction())
-  expect(fc.check(fc.property(fc.nat(), () => true)).seed).toBe(seed)
+  expect((await runDetailsOf(fc.property(fc.nat(), () => true))).seed).toBe(seed)
 })
 
 test.each([["", 0], ["1", 1]])("with LOCKSTEP_STRICT=%j, skips are named and the exit code is %i", (strict, code) => {

@@ -1,5 +1,5 @@
 /** Vitest runs this module before each test file. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterAll } from "vitest"
 import { Random } from "../../check/tools/support/Random.ts"
 import { seed } from "./seed.ts"

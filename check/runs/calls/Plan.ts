@@ -1,5 +1,5 @@
 /** What fast-check draws for a run, and the executions of that run. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { Settings } from "../../../src/raft/Server.ts"
 import { runController, runCoordinator } from "./coordinators.ts"
 import { Draw } from "./Draw.ts"

@@ -1,5 +1,5 @@
 /** What the code says of single steps of single servers: each is one, or is none. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { Taken } from "../../models/scenarios/cluster/Cluster.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import { runSchedule } from "../fuzz/Execution.ts"
@@ -153,10 +153,10 @@ const decisionsOfARun = 500
  * Of the steps of random executions of the code under these settings; and, after each, of a timer and two messages that
  * may come then and change nothing. They are the same executions each time: chance doesn't decide what is covered.
  */
-export const claimsOfExecutions = (settings: Settings): ReadonlyArray<Claim> => {
+export const claimsOfExecutions = async (settings: Settings): Promise<ReadonlyArray<Claim>> => {
   const claims: Array<Claim> = []
   const decisions = fc.array(fc.nat(), { minLength: decisionsOfARun, maxLength: decisionsOfARun })
-  for (const [n, decided] of fc.sample(decisions, { seed: 1, numRuns: runs }).entries()) {
+  for (const [n, decided] of (await fc.sample(decisions, { seed: 1, numRuns: runs })).entries()) {
     const schedule = { servers: sizes[n % sizes.length]!, settings, weather: n % weathers.length, decisions: decided }
     const taken: Array<Taken> = []
     const { cluster, violation } = runSchedule(schedule, realParts, { step: (step) => taken.push(step) })

@@ -149,7 +149,8 @@ export const specCoverage = Effect.fnUntraced(function*(
       const { settings } = group[0]!
       const reachable = (yield* Effect.promise(() => Promise.all(group.map(claimsOfModel)))).flat()
       const modelled = all ? reachable : varied(reachable, Infinity)
-      const executed = [...preparedClaims(settings), ...varied(claimsOfExecutions(settings), enough)]
+      const random = yield* Effect.promise(() => claimsOfExecutions(settings))
+      const executed = [...preparedClaims(settings), ...varied(random, enough)]
       for (const action of actionsOf(modelled)) reachedActions.add(action)
       for (const action of actionsOf(executed)) takenActions.add(action)
       const evaluated = yield* evaluate(jar, library, settings, { modelled, executed })

@@ -1,5 +1,7 @@
 /** What fast-check draws: a cluster's settings, a kind of weather, and the run's decisions as bare integers. */
 import * as fc from "fast-check"
+import { shrinksOf } from "../../tools/support/fastCheck.ts"
+import type { Shrinks } from "../../tools/support/fastCheck.ts"
 import { safeLease } from "./LeaseClocks.ts"
 import type { Planned } from "./Plan.ts"
 import type { Setup } from "./Run.ts"
@@ -84,8 +86,8 @@ export class Schedules extends fc.Arbitrary<Schedule> {
     return typeof value === "object" && value !== null && "decisions" in value
   }
 
-  shrink(schedule: Schedule, context: unknown): fc.Stream<fc.Value<Schedule>> {
-    return new fc.Stream(without(schedule, schedule.acts ?? this.#actsOf(schedule), context as Cursor | undefined))
+  shrink(schedule: Schedule, context: unknown): Shrinks<Schedule> {
+    return shrinksOf(without(schedule, schedule.acts ?? this.#actsOf(schedule), context as Cursor | undefined))
   }
 }
 

@@ -1,5 +1,6 @@
 /** The search loop of all fuzzers: executes runs until the first violation, then shrinks the failing run. */
-import fc from "fast-check"
+import * as fc from "fast-check"
+import { runDetailsOf } from "../../tools/support/fastCheck.ts"
 import { maxRounds, runNumbers } from "./batch.ts"
 import type { Violation } from "./Run.ts"
 
@@ -84,7 +85,7 @@ export const firstFailure = async <Plan, Ran extends { readonly violation: Viola
     }
     return ran.violation === undefined
   })
-  const { counterexample, counterexamplePath, interrupted } = await fc.check(property, {
+  const { counterexample, counterexamplePath, interrupted } = await runDetailsOf(property, {
     seed,
     numRuns: maxRounds * runs,
     endOnFailure: shrink === false,

@@ -34,8 +34,7 @@ export const validate = (machine: AnyMachine, options: SimulateOptions<unknown, 
 /** The generated commands that an earlier version accepts too. */
 const acceptedBy = async (old: Audit, commands: fc.Arbitrary<unknown>): Promise<fc.Arbitrary<unknown>> => {
   const isAccepted = (command: unknown): boolean => Result.isSuccess(Result.try(() => old.encode(command)))
-  // fast-check 5 returns a promise.
-  const samples = await Promise.resolve(fc.sample(commands, { seed: 1, numRuns: 200 }))
+  const samples = await fc.sample(commands, { seed: 1, numRuns: 200 })
   // A filter that accepts nothing would never return.
   if (samples.some(isAccepted)) return commands.filter(isAccepted)
   throw new TypeError(

@@ -1,5 +1,5 @@
 /** A setup file of Vitest: skips the tests that the job does not name, and records the coverage of each test. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { readFileSync, writeFileSync } from "node:fs"
 import { flushCompileCache } from "node:module"
 import { join } from "node:path"

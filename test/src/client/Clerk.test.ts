@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Result from "effect/Result"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
@@ -280,17 +280,17 @@ describe("a window of commands", () => {
 describe("whatever becomes of its commands", () => {
   const clerk = makeClerk({ patience: 2_000 })
 
-  test("each takes effect once if it was answered, never if not done, and at most once if unknown; answers fit together", () => {
-    fc.assert(fc.property(plans, (plan) => {
+  test("each takes effect once if it was answered, never if not done, and at most once if unknown; answers fit together", async () => {
+    await fc.assert(fc.property(plans, (plan) => {
       const calls = callsOf(plan, clerk)
       expect(calls.filter((one) => !isTrue(one))).toEqual([])
       expect(checkLinearizable(calls.map(({ line }) => line), kv).verdict).toBe("ok")
     }), { numRuns: 1_000 })
   })
 
-  test("no error could say more: each kind comes of commands that took effect and of others", () => {
+  test("no error could say more: each kind comes of commands that took effect and of others", async () => {
     const seen = new Set<string>()
-    for (const plan of fc.sample(plans, { numRuns: 300, seed: 1 })) {
+    for (const plan of await fc.sample(plans, { numRuns: 300, seed: 1 })) {
       for (const { finally: times, line, then, told } of callsOf(plan, clerk)) {
         if (line.op !== "get") seen.add(`${told} ${then} ${times}`)
       }

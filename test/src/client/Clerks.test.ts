@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { layerClerks } from "../../../src/client/Clerks.ts"
@@ -102,9 +102,9 @@ describe("a pool", () => {
     expect([told, opened(servers)]).toEqual(["ac", 1])
   })
 
-  test("what callers are told is true, and their answers fit together, whatever becomes of the commands", () => {
+  test("what callers are told is true, and their answers fit together, whatever becomes of the commands", async () => {
     const pool = Effect.scoped(Layer.build(layerClerks("s1", { patience: 2_000 }))).pipe(Effect.flatMap((context) => Effect.provideContext(Gateway, context)))
-    fc.assert(fc.property(plans, (plan) => {
+    await fc.assert(fc.property(plans, (plan) => {
       const calls = callsOf(plan, pool)
       expect(calls.filter((one) => !isTrue(one))).toEqual([])
       expect(checkLinearizable(calls.map(({ line }) => line), kv).verdict).toBe("ok")

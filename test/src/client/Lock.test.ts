@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Result from "effect/Result"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
@@ -288,50 +288,53 @@ describe("an ephemeral lock", () => {
   })
 })
 
-test.each([false, true])("under faults, no increment made under the lock is lost (ephemeral: %s)", (ephemeral) => {
-  let [known, late] = [0, 0]
-  fc.assert(
-    fc.property(plans, ({ departures, script, seed }) => {
-      const servers = new ScriptedServers()
-      servers.script.push(...script)
-      const told: Array<string | void> = []
-      const tokens: Array<number> = []
-      const count = Effect.fnUntraced(function*(pause: number, passes: number) {
-        const clerk = yield* makeClerk({ patience: 2_000 })
-        for (let n = 0; n < 3; n++) {
-          yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
-            const { put, token } = yield* lock(clerk, "l", { ephemeral, lease, patience: 10_000 })
-            tokens.push(token)
-            const before = Number(yield* clerk.get("n"))
-            // For the log, more time may pass than for the holder.
-            if (passes > 0) servers.script.unshift({ passes })
-            yield* Effect.sleep(pause)
-            told.push(yield* outcome(put("n", `${before + 1}`)))
-          })))
-        }
-      })
-      const found = onVirtualTime(
-        servers,
-        Effect.gen(function*() {
-          yield* Effect.all([count(0, 0), count(3 * lease, 0), count(1_000, 2 * lease)], {
-            concurrency: "unbounded",
-            discard: true
-          })
-          servers.script.splice(0)
-          return Number(yield* (yield* makeClerk()).get("n"))
-        }),
-        { seed, departures }
-      )
-      const [done, unknown] = [
-        told.filter((one) => one === undefined).length,
-        told.filter((one) => one === "OutcomeUnknown" || one === "SessionExpired").length
-      ]
-      known += done
-      late += told.filter((one) => one === "LockLost").length
-      expect(new Set(tokens).size).toBe(tokens.length)
-      expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
-    }),
-    { numRuns: ephemeral ? 20 : 100 }
-  )
-  expect([known > 0, late > 0]).toEqual([true, true])
-})
+test.each([false, true])(
+  "under faults, no increment made under the lock is lost (ephemeral: %s)",
+  async (ephemeral) => {
+    let [known, late] = [0, 0]
+    await fc.assert(
+      fc.property(plans, ({ departures, script, seed }) => {
+        const servers = new ScriptedServers()
+        servers.script.push(...script)
+        const told: Array<string | void> = []
+        const tokens: Array<number> = []
+        const count = Effect.fnUntraced(function*(pause: number, passes: number) {
+          const clerk = yield* makeClerk({ patience: 2_000 })
+          for (let n = 0; n < 3; n++) {
+            yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
+              const { put, token } = yield* lock(clerk, "l", { ephemeral, lease, patience: 10_000 })
+              tokens.push(token)
+              const before = Number(yield* clerk.get("n"))
+              // For the log, more time may pass than for the holder.
+              if (passes > 0) servers.script.unshift({ passes })
+              yield* Effect.sleep(pause)
+              told.push(yield* outcome(put("n", `${before + 1}`)))
+            })))
+          }
+        })
+        const found = onVirtualTime(
+          servers,
+          Effect.gen(function*() {
+            yield* Effect.all([count(0, 0), count(3 * lease, 0), count(1_000, 2 * lease)], {
+              concurrency: "unbounded",
+              discard: true
+            })
+            servers.script.splice(0)
+            return Number(yield* (yield* makeClerk()).get("n"))
+          }),
+          { seed, departures }
+        )
+        const [done, unknown] = [
+          told.filter((one) => one === undefined).length,
+          told.filter((one) => one === "OutcomeUnknown" || one === "SessionExpired").length
+        ]
+        known += done
+        late += told.filter((one) => one === "LockLost").length
+        expect(new Set(tokens).size).toBe(tokens.length)
+        expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
+      }),
+      { numRuns: ephemeral ? 20 : 100 }
+    )
+    expect([known > 0, late > 0]).toEqual([true, true])
+  }
+)

@@ -5,7 +5,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect } from "vitest"
 import type { KeyOperation, Response } from "../../../src/kv/Map.ts"
 import type { ClerkError } from "../../../src/client/Clerk.ts"

@@ -2,7 +2,7 @@
 // Raft (RespCluster.ts), whose connections break and whose leader changes.
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../entries/client.ts"
 import { empty, entries, tableOf } from "../../../src/kv/Table.ts"

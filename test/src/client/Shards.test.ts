@@ -4,7 +4,7 @@ import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import { layerClerks } from "../../../src/client/Clerks.ts"
@@ -230,9 +230,9 @@ const events = fc.array(
   { maxLength: 12 }
 )
 
-test("a command takes effect once if acknowledged, never if refused, and at most once if its outcome is unknown", () => {
+test("a command takes effect once if acknowledged, never if refused, and at most once if its outcome is unknown", async () => {
   const outcomes = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(events, fc.nat(100), (events, seed) => {
       const servers = new ShardedServers()
       const calls: Array<{ readonly n: number; readonly value: string; readonly told: string }> = []

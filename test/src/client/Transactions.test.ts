@@ -4,7 +4,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
@@ -179,9 +179,9 @@ const time = (most: number) => fc.integer({ min: 1, max: most })
 
 test.each(states)(
   "Transfers by many clients, some of which crash, preserve the total and leave no locks (%s)",
-  (state) => {
+  async (state) => {
     let [done, gone] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(
           fc.record({
@@ -193,7 +193,9 @@ test.each(states)(
           { minLength: 3, maxLength: 8 }
         ),
         fc.array(fc.record({ account: fc.nat(shards - 1), begins: time(60) }), { maxLength: 4 }),
-        fc.infiniteStream(fc.oneof({ weight: 9, arbitrary: time(4) }, { weight: 1, arbitrary: time(500) })),
+        fc.iterator(fc.oneof({ weight: 9, arbitrary: time(4) }, { weight: 1, arbitrary: time(500) }), {
+          minLength: Infinity
+        }),
         fc.nat(),
         (transfers, deposits, latencies, seed) => {
           const servers = clusterWith(state)

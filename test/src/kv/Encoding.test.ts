@@ -1,5 +1,5 @@
 // Goal: what goes into the log and into snapshots comes out again, and equal states look alike. Method: random ones.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { isDeepStrictEqual as equal } from "node:util"
 import { describe, expect, it } from "vitest"
 import {
@@ -23,8 +23,8 @@ import { completed } from "../../../src/raft/Machine.ts"
 import { withTtls } from "./states.ts"
 
 describe("requests in the log", () => {
-  it("decode gives what encode was given", () => {
-    fc.assert(fc.property(stamped, (entry) => {
+  it("decode gives what encode was given", async () => {
+    await fc.assert(fc.property(stamped, (entry) => {
       // fast-check's records have no prototype.
       expect(JSON.parse(JSON.stringify(decode(encode(entry))))).toEqual(JSON.parse(JSON.stringify(entry)))
     }))
@@ -55,8 +55,8 @@ describe("snapshots of the map", () => {
   const entries = fc.oneof(log, fc.array(stamped, { maxLength: 12 }))
   const pieceSize = fc.integer({ min: 1, max: 40 })
 
-  it("fromPieces gives what toPieces was given: log time, sessions and their answers included", () => {
-    fc.assert(fc.property(entries, pieceSize, (all, size) => {
+  it("fromPieces gives what toPieces was given: log time, sessions and their answers included", async () => {
+    await fc.assert(fc.property(entries, pieceSize, (all, size) => {
       const state = stateAfter(all)
       expect(fromPieces(toPieces(state, size))).toEqual(state)
     }))
@@ -80,8 +80,8 @@ describe("snapshots of the map", () => {
     expect(fromPieces(toPieces(state, 1000))).toEqual(state)
   })
 
-  it("each piece has the stated size, and the last at most that", () => {
-    fc.assert(fc.property(entries, pieceSize, (all, size) => {
+  it("each piece has the stated size, and the last at most that", async () => {
+    await fc.assert(fc.property(entries, pieceSize, (all, size) => {
       const pieces = toPieces(stateAfter(all), size)
       const pair = /[\ud800-\udbff][\udc00-\udfff]$/
       for (const piece of pieces.slice(0, -1)) {
@@ -94,10 +94,10 @@ describe("snapshots of the map", () => {
     }))
   })
 
-  it("equal states have equal pieces, in whatever order their keys and sessions came", () => {
+  it("equal states have equal pieces, in whatever order their keys and sessions came", async () => {
     const rows = fc.uniqueArray(fc.tuple(text, fc.integer({ min: 1, max: 2 ** 40 }), text), { selector: ([key]) => key })
     const orders = rows.chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length })))
-    fc.assert(fc.property(orders, pieceSize, ([one, other], size) => {
+    await fc.assert(fc.property(orders, pieceSize, ([one, other], size) => {
       const replies = Table.tableOf<number, Response>([[1, null], [3, true]], Table.byNumber)
       const state = (all: typeof one): KV => ({
         time: 3,
@@ -113,8 +113,8 @@ describe("snapshots of the map", () => {
     }))
   })
 
-  it("different states have different pieces", () => {
-    fc.assert(fc.property(log, log, pieceSize, (one, other, size) => {
+  it("different states have different pieces", async () => {
+    await fc.assert(fc.property(log, log, pieceSize, (one, other, size) => {
       const [a, b] = [stateAfter(one), stateAfter(other)]
       expect(JSON.stringify(toPieces(a, size)) === JSON.stringify(toPieces(b, size))).toBe(equal(a, b))
     }))

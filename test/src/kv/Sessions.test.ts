@@ -1,6 +1,6 @@
 // Goal: a command takes effect once, however often it is in the log, and its session lives as long as the log says.
 // Method: by example, and random logs against a count of what a log should do that knows no sessions.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { execute, livesOf, untilOf } from "../../../src/kv/Map.ts"
 import type { Data, Operation, Response } from "../../../src/kv/Map.ts"
@@ -155,8 +155,8 @@ describe("keys that end", () => {
 })
 
 describe("random logs", () => {
-  it("each command takes effect once, while its session is used in time and its answer is waited for", () => {
-    fc.assert(fc.property(log, (entries) => {
+  it("each command takes effect once, while its session is used in time and its answer is waited for", async () => {
+    await fc.assert(fc.property(log, (entries) => {
       const { kv, replies } = run(...entries)
       let data: Data = Table.empty
       let time = 0
@@ -209,12 +209,12 @@ describe("random logs", () => {
     }))
   })
 
-  it("the same log makes the same of it, and nothing that was given changes", () => {
+  it("the same log makes the same of it, and nothing that was given changes", async () => {
     const frozen = <A>(value: A): A => {
       if (typeof value === "object" && value !== null) Object.values(Object.freeze(value)).forEach(frozen)
       return value
     }
-    fc.assert(fc.property(log, fc.nat(), (entries, cut) => {
+    await fc.assert(fc.property(log, fc.nat(), (entries, cut) => {
       const k = entries.length === 0 ? 0 : cut % entries.length
       const half = frozen(stateAfter(entries.slice(0, k)))
       const whole = entries.slice(k).reduce((kv, entry, n) => frozen(apply(kv, k + n + 1, frozen(entry)).kv), half)

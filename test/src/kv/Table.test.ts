@@ -1,6 +1,6 @@
 // Goal: a table does what a Map does, gives back what it was given untouched, and looks the same however it came about.
 // Method: random changes, beside a Map; of keys with many hashes, and of keys with few.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { isDeepStrictEqual as equal } from "node:util"
 import { describe, expect, it } from "vitest"
 import * as Table from "../../../src/kv/Table.ts"
@@ -65,8 +65,8 @@ const frozen = <A>(value: A): A => {
 }
 
 describe.each(kinds)("with %s", (_, key) => {
-  it("a table has what a Map has after the same changes, and no table changes", () => {
-    fc.assert(fc.property(changes(key), key, (all, other) => {
+  it("a table has what a Map has after the same changes, and no table changes", async () => {
+    await fc.assert(fc.property(changes(key), key, (all, other) => {
       const map = new Map<Table.Key, number>()
       let table: Table.Table<Table.Key, number> = Table.empty
       for (const c of all) {
@@ -80,8 +80,8 @@ describe.each(kinds)("with %s", (_, key) => {
     }))
   })
 
-  it("tables with the same entries are equal all through, whatever has happened; others aren't", () => {
-    fc.assert(fc.property(changes(key), changes(key), (all, others) => {
+  it("tables with the same entries are equal all through, whatever has happened; others aren't", async () => {
+    await fc.assert(fc.property(changes(key), changes(key), (all, others) => {
       const [table, other] = [after(all), after(others)]
       const again = Table.tableOf(Table.entries(table).toReversed(), (value) => value)
       expect(again).toStrictEqual(table)
@@ -90,8 +90,8 @@ describe.each(kinds)("with %s", (_, key) => {
     }))
   })
 
-  it("from any place on, a walk has what the whole one has from there on", () => {
-    fc.assert(fc.property(changes(key), fc.oneof(fc.nat({ max: 2 ** 32 - 1 }), key.map(Table.placeOfKey)), (all, place) => {
+  it("from any place on, a walk has what the whole one has from there on", async () => {
+    await fc.assert(fc.property(changes(key), fc.oneof(fc.nat({ max: 2 ** 32 - 1 }), key.map(Table.placeOfKey)), (all, place) => {
       const whole = [...Table.walk(after(all))]
       const places = whole.map(([k]) => Table.placeOfKey(k))
       expect(places).toEqual(places.toSorted((a, b) => a - b))
@@ -99,8 +99,8 @@ describe.each(kinds)("with %s", (_, key) => {
     }))
   })
 
-  it("changes say what makes one table another, each once, and nothing that both have", () => {
-    fc.assert(fc.property(changes(key), changes(key), fc.boolean(), (all, more, isNext) => {
+  it("changes say what makes one table another, each once, and nothing that both have", async () => {
+    await fc.assert(fc.property(changes(key), changes(key), fc.boolean(), (all, more, isNext) => {
       const from = after(all)
       const to = isNext ? after([...all, ...more]) : after(more)
       const found = [...Table.changes(from, to)]
@@ -114,8 +114,8 @@ describe.each(kinds)("with %s", (_, key) => {
     }))
   })
 
-  it("a change that changes nothing gives the table itself", () => {
-    fc.assert(fc.property(changes(key), key, (all, other) => {
+  it("a change that changes nothing gives the table itself", async () => {
+    await fc.assert(fc.property(changes(key), key, (all, other) => {
       const table = after(all)
       for (const [k, value] of Table.entries(table)) expect(Table.set(table, k, value, value)).toBe(table)
       if (Table.get(table, other) === undefined) expect(Table.remove(table, other)).toBe(table)

@@ -1,5 +1,5 @@
 /** Random requests, for tests of properties. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { Operation } from "../../../src/kv/Map.ts"
 import { apply, InitKV } from "../../../src/kv/Sessions.ts"
 import type { KV, Stamped } from "../../../src/kv/Sessions.ts"

@@ -1,6 +1,6 @@
 // Goal: every reachable state survives a snapshot and a migration, and a large snapshot is decoded in slices. Method:
 // random logs with extreme numbers; counts of slices.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { decode } from "../../../src/kv/Encoding.ts"
 import { extended } from "../../../src/kv/extended.ts"
@@ -66,15 +66,15 @@ describe("with extreme numbers", () => {
     .map((requests) => stateAfter(group, [start, served(open), served(open), ...requests]))
   const pieceSize = fc.integer({ min: 1, max: 40 })
 
-  test("the store's snapshot gives the same state", () => {
-    fc.assert(fc.property(fc.array(request), pieceSize, (requests, size) => {
+  test("the store's snapshot gives the same state", async () => {
+    await fc.assert(fc.property(fc.array(request), pieceSize, (requests, size) => {
       const state = stateAfter(mapMachine, [open, open, ...requests])
       expect(mapMachine.fromPieces([...mapMachine.piecesOf(state, size)])).toEqual(state)
     }))
   })
 
-  test("a group's snapshot gives the same state", () => {
-    fc.assert(
+  test("a group's snapshot gives the same state", async () => {
+    await fc.assert(
       fc.property(groupState, pieceSize, (state, size) => {
         expect(group.fromPieces([...group.piecesOf(state, size)])).toEqual(state)
       }),
@@ -82,8 +82,8 @@ describe("with extreme numbers", () => {
     )
   })
 
-  test("a shard migrates with its keys, TTLs and intents", () => {
-    fc.assert(
+  test("a shard migrates with its keys, TTLs and intents", async () => {
+    await fc.assert(
       fc.property(groupState, (state) => {
         const content = Table.get(state.shards, 1)!
         let arrived = InitShard
@@ -154,8 +154,8 @@ describe("tables", () => {
   const measure = (value: number): number => value
   const weight = (name: string, value: number): number => name.length + value
 
-  test("a builder gives the same table as `set`, for entries in any order", () => {
-    fc.assert(fc.property(entries, (all) => {
+  test("a builder gives the same table as `set`, for entries in any order", async () => {
+    await fc.assert(fc.property(entries, (all) => {
       const table = Table.tableOf(all, measure)
       for (const order of [all, Table.walk(table)]) {
         const builder = new Table.Builder<string, number>()
@@ -165,8 +165,8 @@ describe("tables", () => {
     }))
   })
 
-  test("`growth` is the difference of two sums, and the parts of a table add up to it", () => {
-    fc.assert(fc.property(entries, entries, (all, more) => {
+  test("`growth` is the difference of two sums, and the parts of a table add up to it", async () => {
+    await fc.assert(fc.property(entries, entries, (all, more) => {
       const before = Table.tableOf(all)
       const after = more.reduce(
         (table, [name, value]) => value < 5 ? Table.remove(table, name) : Table.set(table, name, value),
@@ -180,8 +180,8 @@ describe("tables", () => {
   })
 })
 
-test("`extended` appends, whether it copies or not", () => {
-  fc.assert(
+test("`extended` appends, whether it copies or not", async () => {
+  await fc.assert(
     fc.property(fc.nat(9000), text, (length, more) => extended("x".repeat(length), more) === "x".repeat(length) + more)
   )
 })

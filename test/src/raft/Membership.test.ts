@@ -1,6 +1,6 @@
 // Goal: the parts of membership, leadership transfer and reads that the explorer does not check: the cached index of
 // the configuration, server addresses, and message formats that earlier versions understand.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { Campaign, UpdateTerm } from "../../../src/raft/Election.ts"
 import { ChangeMembers, FinishChange } from "../../../src/raft/Membership.ts"
@@ -58,8 +58,8 @@ describe("The configuration in force", () => {
   )
   const change = fc.record({ entries: fc.array(entry, { maxLength: 4 }), keep: fc.nat(20), snapshots: fc.boolean() })
 
-  test("at each index is the latest one up to that index, after any appends, truncations and snapshots", () => {
-    fc.assert(fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
+  test("at each index is the latest one up to that index, after any appends, truncations and snapshots", async () => {
+    await fc.assert(fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
       let s = alone
       for (const { entries, keep, snapshots } of changes) {
         const { lastIncludedIndex } = s.log
@@ -80,10 +80,10 @@ describe("The configuration in force", () => {
     }))
   })
 
-  test("needs a majority of both the old and the new voters, if it is joint", () => {
+  test("needs a majority of both the old and the new voters, if it is joint", async () => {
     const ids = ["s1", "s2", "s3", "s4", "s5"]
     const group = fc.subarray(ids, { minLength: 1 })
-    fc.assert(fc.property(group, group, fc.subarray(ids), (old, next, voting) => {
+    await fc.assert(fc.property(group, group, fc.subarray(ids), (old, next, voting) => {
       const s = InitServer("s1", Configuration([old, next], []), settings)
       const isMajority = (of: ReadonlyArray<string>) => of.filter((id) => voting.includes(id)).length > of.length / 2
       expect(IsQuorum(s, voting)).toBe(isMajority(old) && isMajority(next))

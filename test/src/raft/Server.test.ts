@@ -1,6 +1,6 @@
 // Goal: what is read of a log, and what it measures, is right whatever its snapshot has replaced. Method: random logs and
 // values, against arrays.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import {
   compact,
@@ -25,8 +25,8 @@ import { established, ids, logWith } from "./servers.ts"
 const valued = (value: string): Entry => ({ term: 1, type: "command", value })
 
 describe("an entry's size", () => {
-  test("of a byte string is its length in bytes, and one", () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
+  test("of a byte string is its length in bytes, and one", async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       expect(Size(valued(Buffer.from(bytes).toString("latin1")))).toBe(1 + bytes.length)
     }))
   })
@@ -51,8 +51,8 @@ describe("a log", () => {
     })
   )
 
-  test("reads the same with its first entries replaced by a snapshot", () => {
-    fc.assert(fc.property(compacted, ({ all, k, log, whole }) => {
+  test("reads the same with its first entries replaced by a snapshot", async () => {
+    await fc.assert(fc.property(compacted, ({ all, k, log, whole }) => {
       expect([lastIndex(log), lastTerm(log)]).toEqual([all.length, all.at(-1)!.term])
       expect(termAt(log, k)).toBe(termAt(whole, k))
       for (let n = k + 1; n <= all.length; n++) {
@@ -63,24 +63,24 @@ describe("a log", () => {
     }))
   })
 
-  test("has nothing to read before its snapshot's last entry, nor behind its own", () => {
-    fc.assert(fc.property(compacted, ({ all, k, log }) => {
+  test("has nothing to read before its snapshot's last entry, nor behind its own", async () => {
+    await fc.assert(fc.property(compacted, ({ all, k, log }) => {
       for (const n of [k, all.length + 1]) expect(() => entryAt(log, n)).toThrow(/no entry at/)
       if (k > 0) expect(() => termAt(log, k - 1)).toThrow(/no entry at/)
     }))
   })
 
-  test("is replaced behind an index, and the snapshot stays", () => {
-    fc.assert(fc.property(compacted, entries, fc.nat(), ({ all, k, log }, others, place) => {
+  test("is replaced behind an index, and the snapshot stays", async () => {
+    await fc.assert(fc.property(compacted, entries, fc.nat(), ({ all, k, log }, others, place) => {
       const after = k + place % (all.length - k + 1)
       expect(replaceAfter(log, after, others)).toEqual(logOf(k, log.lastIncludedTerm, [...all.slice(k, after), ...others]))
     }))
   })
 
-  test("of any length is what a sequence is, with the same pages however it came there", () => {
+  test("of any length is what a sequence is, with the same pages however it came there", async () => {
     // What becomes of it: so many are cut, so many appended; and then so many are replaced by a snapshot.
     const change = fc.record({ cut: fc.nat(200), appended: fc.nat(400), replaced: fc.nat(150) })
-    fc.assert(fc.property(fc.array(change, { minLength: 1, maxLength: 8 }), (changes) => {
+    await fc.assert(fc.property(fc.array(change, { minLength: 1, maxLength: 8 }), (changes) => {
       let log = logOf(0, 0, [])
       let all: Array<Entry> = []
       for (const [n, { appended, cut, replaced }] of changes.entries()) {

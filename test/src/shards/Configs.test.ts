@@ -1,6 +1,6 @@
 // Goal: an admin request gives a balanced configuration with the fewest moves, and the result is deterministic. Method:
 // all assignments of a few shards; properties of random changes for more.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { change, holderOf, InitConfig, Join, Leave, Move, Rebalance, shardsOf } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId } from "../../../src/shards/Configs.ts"
@@ -50,7 +50,7 @@ describe("Rebalance", () => {
     expect(Join(none, [3])).toEqual({ num: 3, groups: [3], holder: [3, 3, 3] })
   })
 
-  it("is balanced, with the fewest moves, for 100 shards and 20 groups that join and leave", () => {
+  it("is balanced, with the fewest moves, for 100 shards and 20 groups that join and leave", async () => {
     const group = fc.integer({ min: 1, max: 20 })
     const wish = fc.oneof(
       {
@@ -73,7 +73,7 @@ describe("Rebalance", () => {
       }
     )
     let changes = 0
-    fc.assert(fc.property(fc.array(wish, { minLength: 10, maxLength: 30 }), (wishes) => {
+    await fc.assert(fc.property(fc.array(wish, { minLength: 10, maxLength: 30 }), (wishes) => {
       let config = InitConfig(100)
       for (const each of wishes) {
         const next = change(config, each)

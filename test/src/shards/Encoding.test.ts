@@ -1,6 +1,6 @@
 // Goal: a group's log entries and snapshots are decoded to what was encoded. Method: random requests with arbitrary
 // strings; random groups.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import * as Table from "../../../src/kv/Table.ts"
 import { decodeRequest, encodeRequest, fromPieces, pieceIn, pieceText, piecesOf } from "../../../src/shards/Encoding.ts"
@@ -44,8 +44,8 @@ const request: fc.Arbitrary<StampedRequest> = fc.record({
 const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value)) as A
 
 describe("entries of a group's log", () => {
-  it("are decoded to the request that was encoded", () => {
-    fc.assert(fc.property(request, (entry) => {
+  it("are decoded to the request that was encoded", async () => {
+    await fc.assert(fc.property(request, (entry) => {
       expect(plain(decodeRequest(encodeRequest(entry)))).toEqual(plain(entry))
     }))
   })
@@ -95,8 +95,8 @@ describe("entries of a group's log", () => {
     ) expect(decodeRequest(value), value).toBeUndefined()
   })
 
-  it("carry a migration chunk unchanged, and a malformed chunk is refused", () => {
-    fc.assert(fc.property(piece, (one) => {
+  it("carry a migration chunk unchanged, and a malformed chunk is refused", async () => {
+    await fc.assert(fc.property(piece, (one) => {
       expect(plain(pieceIn(pieceText(one)))).toEqual(plain(one))
     }))
     for (const text of ["", "1 2 3", "piece 7 1 2 3 4 1 1 5 0 0 ", "1 2 3 4 1 1 5 0 0 1 "])
@@ -104,7 +104,7 @@ describe("entries of a group's log", () => {
   })
 })
 
-it("a snapshot keeps a group's served, incoming and outgoing shards, and each shard's log time", () => {
+it("a snapshot keeps a group's served, incoming and outgoing shards, and each shard's log time", async () => {
   const group: fc.Arbitrary<Kept> = fc.record({
     config,
     time: fc.nat(),
@@ -116,7 +116,7 @@ it("a snapshot keeps a group's served, incoming and outgoing shards, and each sh
       .map((all) => Table.tableOf(all.map((one, n) => [n + 4, one] as const))),
     leaving: fc.array(fc.record({ shard: number, num: number, dest: number, content }), { maxLength: 3 })
   })
-  fc.assert(fc.property(group, fc.integer({ min: 1, max: 60 }), (state, size) => {
+  await fc.assert(fc.property(group, fc.integer({ min: 1, max: 60 }), (state, size) => {
     const pieces = [...piecesOf(state, size)]
     expect(plain(fromPieces(pieces))).toEqual(plain(state))
     expect(pieces.every((text) => text.length <= size + 1)).toBe(true)

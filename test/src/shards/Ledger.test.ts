@@ -1,6 +1,6 @@
 // Goal: intents and records survive snapshots and migrations, count towards the quota, and are converted from the lock
 // protocol's values. Method: a group's state machine, with encoded entries.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { transactionIn, transactionArguments } from "../../../src/client/transactionArguments.ts"
 import type { Operation, Swap } from "../../../src/kv/Map.ts"
@@ -102,9 +102,9 @@ const requestOf = (type: string, operation: Swap, n: number, back: number): Tran
 
 const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value)) as A
 
-test("after any entries, a snapshot and a migration in rounds of small chunks give the same shard, of the same size", () => {
+test("after any entries, a snapshot and a migration in rounds of small chunks give the same shard, of the same size", async () => {
   const met = { intents: 0, records: 0, removals: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.integer({ min: 1, max: 60 }), (steps, size) => {
       const log = new Log(true)
       const target = groupMachine(2, 2)

@@ -1,6 +1,6 @@
 // Goal: the chunks of a shard that changes during its migration add up to the frozen shard, and few remain to be sent
 // after the freeze. Method: random requests between the chunks; a large shard with few changes.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { apply } from "../../../src/kv/Sessions.ts"
 import type { Stamped } from "../../../src/kv/Sessions.ts"
@@ -32,12 +32,12 @@ const withKeys = (content: Content, keys: number, value: string): Content => {
 }
 
 describe("the copy of a migrating shard", () => {
-  it("SKV.CopyAhead: adds up to the frozen shard, whatever was written during the copy", () => {
+  it("SKV.CopyAhead: adds up to the frozen shard, whatever was written during the copy", async () => {
     const turns = fc.array(
       fc.record({ entries: fc.oneof(log, fc.array(stamped, { maxLength: 5 })), pieces: fc.nat({ max: 4 }) }),
       { maxLength: 8 }
     )
-    fc.assert(fc.property(turns, fc.integer({ min: 1, max: 100 }), (all, size) => {
+    await fc.assert(fc.property(turns, fc.integer({ min: 1, max: 100 }), (all, size) => {
       const copy = new Copy(7, size)
       let content = InitShard
       const pieces: Array<Piece> = []

@@ -1,6 +1,6 @@
 // Goal: every client and server maps a key to the same shard. Method: published FNV-1a test vectors, and Node's UTF-8
 // encoding.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { shardOf, shardOfBytes, tagOf } from "../../../src/shards/shardOf.ts"
 import { lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
@@ -13,18 +13,18 @@ it("a key's hash is 32-bit FNV-1a", () => {
   expect([whole(""), whole("a"), whole("foobar")]).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968])
 })
 
-it("the hash is computed from the key's UTF-8 bytes", () => {
-  fc.assert(fc.property(text, (key) => {
+it("the hash is computed from the key's UTF-8 bytes", async () => {
+  await fc.assert(fc.property(text, (key) => {
     const hash = [...Buffer.from(key, "utf8")].reduce((h, byte) => Math.imul(h ^ byte, 0x01000193), 0x811c9dc5) >>> 0
     expect(whole(key)).toBe(hash)
   }))
 })
 
-it("a key has the same shard as a string and as bytes", () => {
+it("a key has the same shard as a string and as bytes", async () => {
   for (const key of ["", "k", "é", "€", "\0\x7f\x80ÿ", "👩‍🚀", "ключ"]) {
     expect(shardOfBytes(Buffer.from(key).toString("latin1"), 1000)).toBe(shardOf(key, 1000))
   }
-  fc.assert(fc.property(text, (key) => {
+  await fc.assert(fc.property(text, (key) => {
     expect(shardOfBytes(Buffer.from(key).toString("latin1"), 2 ** 32)).toBe(shardOf(key, 2 ** 32))
   }))
 })

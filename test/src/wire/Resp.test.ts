@@ -1,6 +1,6 @@
 // Goal: RESP is read as Redis reads it, however the bytes are cut; what breaks it is refused in Redis' words. Method:
 // examples, and random commands and answers in random chunks.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { CommandParser, encode, encodeCommand, ProtocolError, ReplyParser, tooLarge } from "../../../src/wire/Resp.ts"
 import { array, bulk, error, integer, map, nil, readInteger, simple } from "../../../src/wire/Resp.ts"
@@ -81,12 +81,12 @@ describe("commands", () => {
     expect(commands(`${line}\r\n`, [65_535])).toEqual([[line]])
   })
 
-  test("in any chunks they are the same as in one, also what is broken", () => {
+  test("in any chunks they are the same as in one, also what is broken", async () => {
     const piece = fc.oneof(
       fc.array(byteString, { minLength: 1, maxLength: 4 }).map(encodeCommand),
       fc.constantFrom("PING\r\n", "*0\r\n", "*2\r\n", "$1\r\n", "\r\n", "*", "$", "GET 'a\\'' \"b\\\"\"\n", "\"\n", "*1\r\n$2\r\na")
     )
-    fc.assert(fc.property(fc.array(piece, { maxLength: 6 }), fc.array(fc.nat(200)), (pieces, places) => {
+    await fc.assert(fc.property(fc.array(piece, { maxLength: 6 }), fc.array(fc.nat(200)), (pieces, places) => {
       const bytes = pieces.join("")
       const cuts = places.map((place) => Math.min(place, bytes.length))
       expect(commands(bytes, cuts)).toEqual(commands(bytes))
@@ -94,8 +94,8 @@ describe("commands", () => {
     }), { numRuns: 2000, seed: 1 })
   })
 
-  test("what is encoded is read again", () => {
-    fc.assert(fc.property(fc.array(byteString, { minLength: 1, maxLength: 16 }), (args) => {
+  test("what is encoded is read again", async () => {
+    await fc.assert(fc.property(fc.array(byteString, { minLength: 1, maxLength: 16 }), (args) => {
       expect(commands(encodeCommand(args))).toEqual([args])
     }), { seed: 1 })
   })
@@ -167,8 +167,8 @@ describe("answers", () => {
     expect(encode(error("ERR unknown command 'a\r\n+OK'"), 2)).toBe("-ERR unknown command 'a  +OK'\r\n")
   })
 
-  test("are read again, in any chunks", () => {
-    fc.assert(fc.property(fc.array(anyValue, { maxLength: 4 }), fc.array(fc.nat(300)), (values, places) => {
+  test("are read again, in any chunks", async () => {
+    await fc.assert(fc.property(fc.array(anyValue, { maxLength: 4 }), fc.array(fc.nat(300)), (values, places) => {
       const three = values.map((value) => encode(value, 3)).join("")
       expect(replies(three, places.map((place) => Math.min(place, three.length)))).toEqual(values)
       const two = values.map((value) => encode(value, 2)).join("")

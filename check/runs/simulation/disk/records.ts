@@ -1,5 +1,5 @@
 /** Random records that follow one from another, and what they amount to by the core's own rules. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { lastIndex, replaceAfter, termAt } from "../../../../src/raft/Server.ts"
 import type { Snapshot } from "../../../../src/raft/Server.ts"
 import { entriesOf, logOf } from "../../../models/raft/Log.ts"

@@ -1,5 +1,5 @@
 /** Random runs of real replicas: `fuzz --level runtime` runs many, shrinks the first that fails, and tells its story. */
-import type fc from "fast-check"
+import type * as fc from "fast-check"
 import { serverIds } from "../../../models/scenarios/cluster/Cluster.ts"
 import { firstFailure } from "../../fuzz/firstFailure.ts"
 import { add } from "../../fuzz/Richness.ts"

@@ -2,6 +2,7 @@
 import * as fc from "fast-check"
 import type { Settings } from "../../../../src/raft/Server.ts"
 import { shrinksOf } from "../../../tools/support/fastCheck.ts"
+import type { Shrinks } from "../../../tools/support/fastCheck.ts"
 import { flows } from "../../fuzz/Schedule.ts"
 import { Chance } from "../rules/Chance.ts"
 import { tape } from "./Choices.ts"
@@ -96,7 +97,7 @@ export class Plans<P extends Plan = Plan> extends fc.Arbitrary<P> {
     return typeof value === "object" && value !== null && "tape" in value
   }
 
-  shrink(plan: P, context: unknown): fc.Stream<fc.Value<P>> {
+  shrink(plan: P, context: unknown): Shrinks<P> {
     return shrinksOf(simpler(plan, this.#lists, context as Cursor | undefined))
   }
 }

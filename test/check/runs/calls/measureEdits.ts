@@ -2,7 +2,7 @@
  * Counts the random edits of the rules that the calls or the graphs of plain `check` notice, and lists the others.
  * docs/check/random-calls.md has the method. Usage: node measureEdits.ts SEED [--no-graphs]
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { createHash } from "node:crypto"
 import { registerHooks } from "node:module"
 import type { ModelSpec } from "../../../../check/models/table/Table.ts"
@@ -99,7 +99,11 @@ const tryGraph = async (spec: ModelSpec, ids: ReadonlyArray<number>): Promise<vo
   unnoticed.delete(ids[0]!)
 }
 
-fc.assert(fc.property(plans, (plan) => runPlan(plan, tryEdits)), { seed: 1, numRuns: defaultRuns, endOnFailure: true })
+await fc.assert(fc.property(plans, (plan) => runPlan(plan, tryEdits)), {
+  seed: 1,
+  numRuns: defaultRuns,
+  endOnFailure: true
+})
 console.log(`The calls notice ${sample.length - unnoticed.size} of ${sample.length} edits, drawn from ${edits.length}.`)
 if (flag !== "--no-graphs") {
   const models = loadModels().filter(({ pinned, scope }) => scope === "check" && pinned?.graph !== undefined)

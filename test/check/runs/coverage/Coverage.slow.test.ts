@@ -78,7 +78,7 @@ describe.skipIf(!hasJava)(`guards${hasJava ? "" : " (not run: no Java 25 or newe
     const spec = raftModels().find(({ name }) => name === "one-server")!
     const library = fileURLToPath(specDirectory)
     const modelled = varied(await claimsOfModel(spec), Infinity)
-    const executed = varied(claimsOfExecutions(spec.settings), 1)
+    const executed = varied(await claimsOfExecutions(spec.settings), 1)
       .filter(({ action, after, before }) => action !== "TimeoutAction" || (after !== undefined && before.members.length === 1))
     const { executed: { parts }, modelled: { parts: reached } } = await run(
       evaluate(jar, library, spec.settings, { modelled, executed })

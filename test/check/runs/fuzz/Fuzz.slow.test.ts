@@ -1,6 +1,6 @@
 // Goal: random executions of the real thing violate nothing and are rich; those of something faulty are noticed, become
 // short, and can be seen again. Method: few runs of each; the long ones are `lockstep fuzz`.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Cluster, serverIds } from "../../../../check/models/scenarios/cluster/Cluster.ts"
 import { maxRounds } from "../../../../check/runs/fuzz/batch.ts"
@@ -53,7 +53,7 @@ const schedules = (servers: number, length: number): ReadonlyArray<Schedule> =>
 describe("the real thing", () => {
   // `lockstep check` runs the batches. Their gates apply only to a kind of settings with enough runs and events.
   it.each([3, 4, 5, 7])("has enough runs of each kind of settings, and enough events, with %i servers", async (servers) => {
-    const drawn = fc.sample(new Schedules(servers, 1000, () => []), { seed: 1, numRuns: 200 })
+    const drawn = await fc.sample(new Schedules(servers, 1000, () => []), { seed: 1, numRuns: 200 })
     for (const kind of kinds) expect(drawn.filter(({ settings }) => kindOf(settings) === kind).length).toBeGreaterThan(30)
     const { events, failure, runs } = await fuzz({ servers, runs: 20, seed: 2 })
     expect(failure).toBeUndefined()

@@ -1,6 +1,6 @@
 // Goal: a batch that misses a coverage gate continues, up to a limit, and its further runs replay.
 // Method: the simulators' search loop, with runs that only count an event.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { failureText, maxRounds, missedRates } from "../../../../check/runs/fuzz/batch.ts"
 import { duration, fuzzKind } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
@@ -9,7 +9,7 @@ import { plans } from "../../../../check/runs/simulation/replicas/Plan.ts"
 
 const runs = 5
 const limit = maxRounds * runs
-const planTexts = fc.sample(plans(3, duration), { seed: 1, numRuns: limit }).map((plan) => JSON.stringify(plan))
+const planTexts = (await fc.sample(plans(3, duration), { seed: 1, numRuns: limit })).map((plan) => JSON.stringify(plan))
 
 interface Script extends Partial<FuzzOptions<unknown>> {
   /** The number of events in a run. The gate requires an average of 1. */

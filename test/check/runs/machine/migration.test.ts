@@ -1,6 +1,6 @@
 import * as HashMap from "effect/HashMap"
 import * as Schema from "effect/Schema"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineMachine, simulate } from "../../../../entries/replica.ts"
 

@@ -1,6 +1,6 @@
 import { lastIndex } from "../../../../src/raft/Server.ts"
 import { Result } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -16,8 +16,8 @@ const read = (text: string) => {
 }
 
 describe("what is written is read", () => {
-  test("a random run comes back step by step, with whole states before and after", () => {
-    fc.assert(fc.property(
+  test("a random run comes back step by step, with whole states before and after", async () => {
+    await fc.assert(fc.property(
       fc.integer({ min: 1, max: 5 }),
       fc.record({
         maxBatchBytes: fc.constant(20),

@@ -1,6 +1,6 @@
 import { NodeServices } from "@effect/platform-node"
 import { Effect, Result } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { join } from "node:path"
 import { beforeAll, describe, expect, test } from "vitest"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
@@ -90,7 +90,7 @@ describe.skipIf(!hasJava)(`TLC validates traces${hasJava ? "" : " (not run: no J
     const choices = fc.array(fc.nat(1_000_000), { minLength: 200, maxLength: 300, size: "max" })
     const settings = fc.constantFrom(plain, both, chunked, { ...both, ...chunked }, { ...both, preVote: false }, { ...both, checkQuorum: false })
     const one = fc.tuple(fc.integer({ min: 1, max: 5 }), settings, choices, fc.nat())
-    const traces = fc.sample(one, { numRuns: 200, seed: 1 }).flatMap(([count, settings, choices, place]) => {
+    const traces = (await fc.sample(one, { numRuns: 200, seed: 1 })).flatMap(([count, settings, choices, place]) => {
       const { header, lines } = randomRun(count, settings, choices)
       const trace = readTrace(alteredSomewhere(traceText(header, lines), place), "t.ndjson")
       return Result.isSuccess(trace) ? [trace.success] : []

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { canonical, Interner } from "../../../../check/tools/explorer/Intern.ts"
 
@@ -8,8 +8,8 @@ describe("canonical JSON", () => {
     expect(canonical([1, 2])).not.toBe(canonical([2, 1]))
   })
 
-  test("it reads back as the same value", () => {
-    fc.assert(fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
+  test("it reads back as the same value", async () => {
+    await fc.assert(fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
       expect(canonical(JSON.parse(canonical(value)))).toBe(canonical(value))
       expect(JSON.parse(canonical(value))).toEqual(JSON.parse(JSON.stringify(value)))
     }))
@@ -29,9 +29,9 @@ describe("canonical JSON", () => {
 })
 
 describe("interning", () => {
-  test("two values have the same number exactly when their canonical JSON is the same", () => {
+  test("two values have the same number exactly when their canonical JSON is the same", async () => {
     const small = fc.record({ a: fc.nat(1), b: fc.array(fc.record({ c: fc.nat(1) })) }, { requiredKeys: [] })
-    fc.assert(fc.property(fc.array(fc.oneof(small, fc.jsonValue({ maxDepth: 2 }))), (values) => {
+    await fc.assert(fc.property(fc.array(fc.oneof(small, fc.jsonValue({ maxDepth: 2 }))), (values) => {
       const interner = new Interner<unknown>()
       const number = (value: unknown): number => {
         const known = interner.find(value)

@@ -1,6 +1,6 @@
 // Goal: the verdict on what happens for ever is right. Method: small graphs, drawn by hand, and random ones compared with
 // an enumeration of all their loops.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { components, lassoMissing } from "../../../../check/tools/explorer/Liveness.ts"
 import type { FairGraph, Lasso } from "../../../../check/tools/explorer/Liveness.ts"
@@ -89,9 +89,9 @@ const randomGraph = fc.integer({ min: 1, max: 6 }).chain((size) =>
 const wholly = (g: FairGraph): boolean => Array.from({ length: g.size - 1 }, (_, n) => g.foundBy[n + 1]!).every((edge) => edge >= 0)
 
 describe("On random graphs", () => {
-  it("the verdict is that of an enumeration of all places to stay, and the path shown is one", () => {
+  it("the verdict is that of an enumeration of all places to stay, and the path shown is one", async () => {
     let [failed, held] = [0, 0]
-    fc.assert(fc.property(randomGraph, fc.uniqueArray(fc.nat(5)), (g, good) => {
+    await fc.assert(fc.property(randomGraph, fc.uniqueArray(fc.nat(5)), (g, good) => {
       fc.pre(wholly(g))
       const lasso = lassoMissing(g, (state) => good.includes(state))
       expect(lasso !== undefined).toBe(staysSomewhere(g, good))

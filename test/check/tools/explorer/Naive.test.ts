@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import { canonical } from "../../../../check/tools/explorer/Intern.ts"

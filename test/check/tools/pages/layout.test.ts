@@ -1,5 +1,5 @@
 // The geometry of a page, without a browser: every character is 7 pixels wide.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { cycleLayout } from "../../../../check/tools/pages/browser/CycleLayout.ts"
 import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayout.ts"
@@ -165,11 +165,11 @@ describe.each([380, 700, 1400])("the labels of bars at %i pixels", (width) => {
   })
 })
 
-test("different texts stay different and well-formed when they are shortened", () => {
+test("different texts stay different and well-formed when they are shortened", async () => {
   const text = fc.array(fc.constantFrom("0".repeat(30), "0", "1", " ", "😀"), { maxLength: 6 }).map((parts) =>
     parts.join("")
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(text), fc.integer({ min: 0, max: 40 }), (texts, length) => {
       const shorten = shortenerOf(texts)
       const shown = texts.map((each) => shorten(each, length))

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { parseVariables, parseCounterexample } from "../../../../check/tools/tlc/Counterexample.ts"
 import { parseValue, tlaFunction, tlaSet, toTla, ValueSyntaxError } from "../../../../check/tools/tlc/Value.ts"
@@ -18,8 +18,8 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
 }))
 
 describe("TLA+ values", () => {
-  test("what is printed is read back as the same value", () => {
-    fc.assert(fc.property(value, (value) => {
+  test("what is printed is read back as the same value", async () => {
+    await fc.assert(fc.property(value, (value) => {
       expect(parseValue(toTla(value))).toEqual(value)
     }))
   })

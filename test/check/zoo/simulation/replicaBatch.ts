@@ -3,7 +3,8 @@
  * `replicaBatch.ts OPTIONS`. For a process that has loaded a mutant.
  */
 import * as Schema from "effect/Schema"
-import fc from "fast-check"
+import * as fc from "fast-check"
+import { runDetailsOf } from "../../../../check/tools/support/fastCheck.ts"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { Audit } from "../../../../check/runs/machine/Audit.ts"
 import type { AnyMachine } from "../../../../check/runs/machine/Audit.ts"
@@ -62,7 +63,7 @@ const findingIn = (plan: MachinePlan): Finding | undefined => {
 
 const plans = machinePlans(fc.constantFrom("old", "new"), upgrades ? fc.constant("old") : undefined, 50)
 let finding: Finding | undefined
-const { counterexample, numRuns } = fc.check(
+const { counterexample, numRuns } = await runDetailsOf(
   fc.property(plans, (plan) => (finding = findingIn(plan)) === undefined),
   { seed, numRuns: runs, endOnFailure: true }
 )

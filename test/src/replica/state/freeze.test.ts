@@ -6,7 +6,7 @@ import * as HashMap from "effect/HashMap"
 import * as HashSet from "effect/HashSet"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { enableMapSet, produce } from "immer"
 import { expect, test } from "vitest"
 import { completed } from "../../../../src/raft/Machine.ts"
@@ -128,9 +128,9 @@ test("a change reads no entry that it shares with the state before", () => {
   expect(Object.isFrozen(HashMap.getUnsafe(after.nested[0]!.map, 100))).toBe(true)
 })
 
-test("every entry is frozen after any changes, also if the state before is unrelated or not frozen", () => {
+test("every entry is frozen after any changes, also if the state before is unrelated or not frozen", async () => {
   const change = fc.tuple(fc.nat(2000), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(600), fc.array(fc.array(change, { maxLength: 40 })), fc.nat(2), (size, commands, kind) => {
       let state = kind === 0 ? { map: mapOf(size) } : freeze({ map: mapOf(size) })
       for (const changes of commands) {

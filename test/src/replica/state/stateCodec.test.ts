@@ -8,7 +8,7 @@ import * as HashSet from "effect/HashSet"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { inspect } from "node:util"
 import { describe, expect, test } from "vitest"
 import { completed } from "../../../../src/raft/Machine.ts"
@@ -120,8 +120,8 @@ const pairs = cases(3).chain(({ schema, values }) => fc.record({ schema: fc.cons
 const runs = { numRuns: 400 }
 
 describe("any state of any Schema", () => {
-  test("is restored exactly, with the same digest", () => {
-    fc.assert(
+  test("is restored exactly, with the same digest", async () => {
+    await fc.assert(
       fc.property(pairs, ({ a, schema }) => {
         const back = restored(schema, stored(schema, a))
         expect(observed(back)).toEqual(observed(a))

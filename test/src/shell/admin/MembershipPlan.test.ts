@@ -1,6 +1,6 @@
 // Goal: a membership plan reaches the administrator's goal in safe steps, from wherever it is resumed. Method: a fake
 // cluster that applies each step, from any configuration; and the steps of each goal, as they are printed.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { nextStep } from "../../../../src/shell/admin/MembershipPlan.ts"
 import type { Aim } from "../../../../src/shell/admin/MembershipPlan.ts"
@@ -117,8 +117,8 @@ const aims: fc.Arbitrary<Aim> = fc.oneof(
   })
 )
 
-test("every plan ends, from any configuration, and changes no other member", () => {
-  fc.assert(fc.property(members, aims, (from, aim) => {
+test("every plan ends, from any configuration, and changes no other member", async () => {
+  await fc.assert(fc.property(members, aims, (from, aim) => {
     const { end, steps } = follow(aim, from)
     if (steps.at(-1)?.startsWith("no: ")) return
     const named = aim.type === "add"

@@ -1,5 +1,5 @@
 // Goal: the ports together never get the descriptors of storage and peers. Method: budgets for many limits and clusters.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { budgetFor, reservedDescriptors } from "../../../../src/shell/monitoring/Descriptors.ts"
@@ -30,9 +30,9 @@ const clusterOf = (servers: number, groups: number, maxRaftStateBytes = 4_000_00
   }
 }
 
-test("the shares of the ports and the reserve fit into the limit, unless not even two clients fit", () => {
+test("the shares of the ports and the reserve fit into the limit, unless not even two clients fit", async () => {
   const clusters = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(20), fc.constantFrom(-1, 4_000_000))
-  fc.assert(
+  await fc.assert(
     fc.property(
       clusters,
       fc.oneof(fc.integer({ min: 20, max: 2000 }), fc.integer({ min: 20, max: 2 ** 20 })),

@@ -1,6 +1,6 @@
 // Goal: the leader keeps out what exceeds a limit or the heap, counting what is not applied yet, and refuses no retry.
 // Method: a leader's log that a test applies at will, with and without shards, under small limits.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { heapPerEntry } from "../../../../src/kv/Demands.ts"
 import { exceeded, limitsFor } from "../../../../src/kv/Limits.ts"
@@ -145,9 +145,9 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     expect(lead().ask(...requests)).toEqual(requests.map(() => exceeded.number))
   })
 
-  test("appends are taken up to the value limit exactly, whether the earlier ones are applied or not", () => {
+  test("appends are taken up to the value limit exactly, whether the earlier ones are applied or not", async () => {
     const step = fc.record({ length: fc.integer({ min: 1, max: 600 }), resets: fc.nat(5).map((n) => n === 0) })
-    fc.assert(fc.property(fc.array(fc.tuple(fc.array(step, { maxLength: 4 }), fc.boolean())), (batches) => {
+    await fc.assert(fc.property(fc.array(fc.tuple(fc.array(step, { maxLength: 4 }), fc.boolean())), (batches) => {
       const leader = lead()
       let size = 0
       for (const [steps, applies] of batches) {

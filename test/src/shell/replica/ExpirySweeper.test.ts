@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { MeasuredKV } from "../../../../src/kv/Machine.ts"
@@ -86,9 +86,9 @@ describe("an entry gives the same state and reply after any slice", () => {
   const steps = fc.array(fc.tuple(operation, fc.nat(8)), { minLength: 4, maxLength: 12 })
   const size = fc.integer({ min: 1, max: 20 })
 
-  it("in the map", () => {
+  it("in the map", async () => {
     let slices = 0
-    fc.assert(
+    await fc.assert(
       fc.property(steps, size, (steps, size) => {
         const requests = steps.map(([operation, elapsed], n) => [command(n + 1, operation), elapsed] as const)
         slices += compare(mapMachine, [[open, 0], ...requests], size).slices
@@ -98,10 +98,10 @@ describe("an entry gives the same state and reply after any slice", () => {
     expect(slices).toBeGreaterThan(100)
   })
 
-  it("in a group, where a request for a locked key expires nothing", () => {
+  it("in a group, where a request for a locked key expires nothing", async () => {
     const machine = groupMachine(1, 2)
     let [slices, locked] = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(steps, size, (steps, size) => {
         const requests = steps.map(([operation, elapsed], n) => [serve(command(n + 1, operation)), elapsed] as const)
         const found = compare(machine, [[join, 0], [serve(open), 0], ...requests], size)
@@ -114,7 +114,7 @@ describe("an entry gives the same state and reply after any slice", () => {
     expect(locked).toBeGreaterThan(10)
   })
 
-  it("in a shard with intents", () => {
+  it("in a shard with intents", async () => {
     const id = "1:1:1"
     const request: fc.Arbitrary<(seq: number) => GroupRequest> = fc.oneof(
       operation.map((operation) => (seq: number) => serve(command(seq, operation))),
@@ -128,7 +128,7 @@ describe("an entry gives the same state and reply after any slice", () => {
     )
     const first = [join, transact({ type: "settle", id }), serve(open), serve(open)].map((one) => [one, 0] as const)
     let slices = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(request, fc.nat(8)), { minLength: 8, maxLength: 16 }), size, (steps, size) => {
         const requests = steps.map(([request, elapsed], n) => [request(n + 1), elapsed] as const)
         slices += compare(groupMachine(1, 2), [...first, ...requests], size).slices
@@ -148,8 +148,8 @@ describe("an entry gives the same state and reply after any slice", () => {
   })
 })
 
-it("a table's difference leaves out exactly the keys of the other table", () => {
-  fc.assert(
+it("a table's difference leaves out exactly the keys of the other table", async () => {
+  await fc.assert(
     fc.property(fc.array(key, { size: "medium" }), fc.array(key, { size: "medium" }), (keys, others) => {
       const tableOf = (keys: ReadonlyArray<string>): Table.Table<string, string> =>
         Table.tableOf(keys.map((k) => [k, k]))

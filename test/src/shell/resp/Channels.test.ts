@@ -1,5 +1,5 @@
 // Goal: a subscription watches every key that can match it, and few others. Method: examples, and random patterns.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
 import { isNotified, keyevent, keyspace, messagesOf, rangesOf } from "../../../../src/shell/resp/Channels.ts"
@@ -28,7 +28,7 @@ test("a key that is longer than the longest prefix is watched in its own shard",
     .toEqual([{ prefix: key.slice(0, -1), shard: shardOfBytes(key, 1000) }])
 })
 
-test("a key with a message is in exactly one range of an accepted subscription", () => {
+test("a key with a message is in exactly one range of an accepted subscription", async () => {
   const text = (...units: ReadonlyArray<string>) => fc.string({ unit: fc.constantFrom(...units), maxLength: 4 })
   const name = fc.tuple(
     fc.constantFrom(keyspace, keyspace, keyevent, "__key?????@[0-9]__:", "\\__keyspace@0__:", ""),
@@ -36,7 +36,7 @@ test("a key with a message is in exactly one range of an accepted subscription",
   ).map((parts) => parts.join(""))
   const subscription = fc.record({ kind: fc.constantFrom("channel", "pattern", "pattern"), name })
   let matched = 0
-  fc.assert(
+  await fc.assert(
     fc.property(subscription, text("a", "{a}", "{", "}", "*", "\\"), fc.boolean(), (one, key, hashTags) => {
       if ([...messagesOf([key, "1"], new Set([one]))].length === 0) return
       matched++

@@ -1,6 +1,6 @@
 // Goal: jobs on a key keep their order, batches in flight share no key, and no job waits without a cause.
 // Method: random arrivals, withdrawals and ends of batches, beside a plain list of the jobs.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { JobQueue } from "../../../../src/shell/resp/JobQueue.ts"
 
@@ -18,8 +18,8 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ ends: fc.nat() }) }
 )
 
-test("a job begins as soon as it is the first on its keys, and never before an earlier one on them", () => {
-  fc.assert(fc.property(fc.array(step, { maxLength: 50, size: "max" }), (steps) => {
+test("a job begins as soon as it is the first on its keys, and never before an earlier one on them", async () => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 50, size: "max" }), (steps) => {
     const queue = new JobQueue()
     const running = []
     let jobs = []

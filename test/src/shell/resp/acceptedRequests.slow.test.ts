@@ -2,7 +2,7 @@
 // command of the command table, alone and in transactions, with arguments at the edges of small limits. The client
 // library sends only LOCKSTEP.* commands, so these cover its route. LIMITS_SEED and LIMITS_RUNS select a longer search.
 import * as Effect from "effect/Effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -161,24 +161,24 @@ const run = Effect.fnUntraced(function*(topology: Topology, batches: ReadonlyArr
 const neverAccepted = new Set(["EXEC", "DISCARD"])
 
 /** Runs uses from one source on each topology. Returns how many batches were accepted. */
-const runUses = (name: string, command: Command, use: fc.Arbitrary<Words>): number => {
+const runUses = async (name: string, command: Command, use: fc.Arbitrary<Words>): Promise<number> => {
   const batch = command.does === undefined ? fc.tuple(use) : fc.oneof(fc.tuple(use), fc.tuple(use), fc.tuple(use, use))
   const length = name.startsWith("LOCKSTEP.") || name === "EVALSHA" ? 40 : command.writes === true ? 10 : 5
   let accepted = 0
   for (const [n, topology] of topologies.entries()) {
     const batches = fc.array(batch, { minLength: length, maxLength: length })
-    fc.assert(fc.property(batches, (all) => void (accepted += runSmall(run(topology, all)))), {
+    await fc.assert(fc.property(batches, (all) => void (accepted += runSmall(run(topology, all)))), {
       seed: 3 * seed + n,
       numRuns,
-      unbiased: true,
+      plugins: [fc.unbiased()],
       endOnFailure: true
     })
   }
   return accepted
 }
 
-test.each([...table])("%s", (name, command) => {
-  const accepted = usesOf(name, command).map((use) => runUses(name, command, use))
+test.each([...table])("%s", async (name, command) => {
+  const accepted = await Array.fromAsync(usesOf(name, command), (use) => runUses(name, command, use))
   expect(
     accepted.some((count) => count > 0),
     "some use is accepted; otherwise the command needs a grammar in edgeCommands.ts"

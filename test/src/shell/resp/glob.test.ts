@@ -1,5 +1,5 @@
 // Goal: key patterns match as in Redis. Method: examples, and a comparison with regular expressions.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { fits } from "../../../../src/shell/resp/glob.ts"
 
@@ -17,12 +17,14 @@ test.each([
   expect([yes.map(fits(pattern)), no.map(fits(pattern))]).toEqual([yes.map(() => true), no.map(() => false)])
 })
 
-test("* and ? match as .* and . do in a regular expression", () => {
+test("* and ? match as .* and . do in a regular expression", async () => {
   const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), maxLength: 8 })
-  fc.assert(fc.property(pattern, fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 10 }), (pattern, key) => {
-    const expression = new RegExp(`^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`)
-    expect(fits(pattern)(key)).toBe(expression.test(key))
-  }))
+  await fc.assert(
+    fc.property(pattern, fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 10 }), (pattern, key) => {
+      const expression = new RegExp(`^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`)
+      expect(fits(pattern)(key)).toBe(expression.test(key))
+    })
+  )
 })
 
 test("a pattern with a thousand stars is matched without exponential backtracking", () => {

@@ -1,7 +1,7 @@
 // Goal: whatever a power cut leaves of the log of our own, what is loaded is what some number of records amount to, at
 // least those that were durable by the contract; any other damage is an error. Method: a simulated disk, cut everywhere.
 import { Effect, Exit, Fiber, Random, Result, Scope } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { isDeepStrictEqual } from "node:util"
 import { crc32 } from "node:zlib"
 import { describe, expect, test } from "vitest"

@@ -1,7 +1,7 @@
 // Goal: nothing that a server leaves in its log does harm after a restart: torn commits and checkpoints, or chunks
 // written ahead and abandoned. Method: many restarts on one simulated disk; each record follows the recovered state.
 import { Effect, Result } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { isDeepStrictEqual } from "node:util"
 import { expect, test } from "vitest"
 import type { Durable, Storage } from "../../../../src/shell/Storage.ts"

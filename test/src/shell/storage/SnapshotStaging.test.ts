@@ -1,7 +1,7 @@
 // Goal: a snapshot is stored with exactly its own chunks, whatever is staged meanwhile. Method: random calls, which
 // overlap and are interrupted, on a file that holds the chunks of one snapshot at a time.
 import { Effect, Fiber } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { Staging } from "../../../../src/shell/storage/SnapshotStaging.ts"
 

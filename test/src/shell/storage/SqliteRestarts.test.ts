@@ -1,7 +1,7 @@
 // Goal: nothing that a server leaves in its database does harm after a restart: abandoned or leftover chunks, empty
 // snapshots, or commits that failed or were torn by a power cut. Method: many restarts, by plain calls; each record
 // follows the recovered state.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import * as fs from "node:fs"
 import { DatabaseSync } from "node:sqlite"
 import * as os from "node:os"
@@ -119,8 +119,8 @@ const foundIn = (store: SqliteStore, allowed: ReadonlyArray<Durable | undefined>
   return state
 }
 
-test("P02, P04, P08: every saved record is recovered, after any sequence of crashes and restarts", () => {
-  fc.assert(
+test("P02, P04, P08: every saved record is recovered, after any sequence of crashes and restarts", async () => {
+  await fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), (lives) => {
       const folder = newFolder()
       const allowed = lives.reduce<ReadonlyArray<Durable | undefined>>(

@@ -1,6 +1,6 @@
 // Goal: the database adds to SQLite what the contract asks for and SQLite lacks. Method: its files cut and damaged.
 import { Effect, Fiber, Result } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -86,9 +86,9 @@ test("P08: the state is that of the last record of a commit", () => {
 })
 
 describe("the write-ahead log that a crash leaves", () => {
-  test("P04: cut anywhere, it holds the commits that are whole", () => {
+  test("P04: cut anywhere, it holds the commits that are whole", async () => {
     const { database, wal } = filesOf(groups, "crash")
-    fc.assert(fc.property(fc.integer({ min: lengths[0]!, max: wal!.length - 1 }), fc.boolean(), (cut, isLong) => {
+    await fc.assert(fc.property(fc.integer({ min: lengths[0]!, max: wal!.length - 1 }), fc.boolean(), (cut, isLong) => {
       const commits = lengths.filter((length) => length <= cut).length
       const torn = isLong ? Buffer.from(wal!).fill(0, cut, lengths[commits]) : wal!
       fc.pre(!isLong || !torn.equals(wal!))
@@ -97,10 +97,10 @@ describe("the write-ahead log that a crash leaves", () => {
     }), { numRuns: 60, examples: lengths.slice(0, -1).flatMap((length): Array<[number, boolean]> => [[length, false], [length, true]]) })
   })
 
-  test("P05: a flipped bit anywhere before the last commit is an error", () => {
+  test("P05: a flipped bit anywhere before the last commit is an error", async () => {
     const { database, wal } = filesOf(groups, "crash")
     const lastBegins = lengths.at(-2)!
-    fc.assert(fc.property(fc.nat(wal!.length - 1), (at) => {
+    await fc.assert(fc.property(fc.nat(wal!.length - 1), (at) => {
       const found = load(put({ database, wal: flip(wal!, at) }))
       if (at < lastBegins) expect(found).toMatchObject({ kind: "corrupt", offset: expect.any(Number) })
       // What is no longer what any crash can leave is an error in the last commit, too.
@@ -153,10 +153,10 @@ test("what is left in a log begun anew is no damage", () => {
 })
 
 describe("the database", () => {
-  test("P18: a flipped bit never changes what is loaded", () => {
+  test("P18: a flipped bit never changes what is loaded", async () => {
     const { database } = filesOf(groups, "close")
     let errors = 0
-    fc.assert(fc.property(fc.nat(database.length - 1), (at) => {
+    await fc.assert(fc.property(fc.nat(database.length - 1), (at) => {
       const found = load(put({ database: flip(database, at), wal: undefined }))
       if (found !== undefined && "kind" in found) errors++
       else expect(found).toEqual(expected.at(-1))

@@ -1,7 +1,7 @@
 // Goal: every layer keeps the contract of src/shell/Storage.ts. Method: random records, saved in groups; a crash is a copy
 // of the folder while it is in use.
 import { Effect, Exit, Fiber, Layer, Option, Result, Scope } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import * as fs from "node:fs"

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { frame, FrameSplitter } from "../../../../src/shell/transport/Frames.ts"
 
@@ -17,9 +17,9 @@ const header = (length: number) => {
   return bytes
 }
 
-test("however the stream is cut, the same frames come out", () => {
+test("however the stream is cut, the same frames come out", async () => {
   const texts = fc.array(fc.string({ unit: "binary", maxLength: 40 }), { maxLength: 8 })
-  fc.assert(fc.property(texts, fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1 }), (texts, lengths) => {
+  await fc.assert(fc.property(texts, fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1 }), (texts, lengths) => {
     const stream = Buffer.concat(texts.map(frame))
     const chunks: Array<Buffer> = []
     for (let at = 0, n = 0; at < stream.length; n++) {

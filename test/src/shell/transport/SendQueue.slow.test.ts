@@ -1,6 +1,6 @@
 // Goal: no small message waits for a large one, and each lane keeps its order. Method: a peer that reads one frame at a
 // time.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
 import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
@@ -126,7 +126,7 @@ test("a new connection does not continue a partly sent message", () => {
   expect(peer.takeAll().got).toEqual(["2"])
 })
 
-test("despite lost and duplicated frames, messages arrive intact and in the order of their lane", () => {
+test("despite lost and duplicated frames, messages arrive intact and in the order of their lane", async () => {
   const size = fc.constantFrom(1, 300_000, 700_000)
   const event = fc.oneof(
     fc.record({ type: fc.constant("say" as const), lane: fc.constantFrom("g1", "g2", "mail"), size }),
@@ -138,7 +138,7 @@ test("despite lost and duplicated frames, messages arrive intact and in the orde
     fc.record({ type: fc.constantFrom("heard" as const, "idle" as const, "connected" as const) })
   )
   let whole = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 30, size: "max" }), fc.boolean(), (events, isReliable) => {
       const peer = new Peer()
       const sent: Array<string> = []

@@ -44,8 +44,8 @@ describe.each(models)("Model $name", (spec) => {
 
   // Goal: what is shown of a counterexample is what happened. Method: random behaviours of the model; the scenario made
   // from each is run by itself, and must end in the same servers.
-  test("a behaviour becomes a scenario that replays to the same servers", () => {
-    fc.assert(
+  test("a behaviour becomes a scenario that replays to the same servers", async () => {
+    await fc.assert(
       fc.property(choices, (numbers) => {
         const worlds = walk(model, numbers)
         const { missing, story, text } = fromBehaviour(spec, worlds.map(throughTla), "a walk")
@@ -61,8 +61,8 @@ describe.each(models)("Model $name", (spec) => {
     )
   })
 
-  test("its worlds survive the way to TLA+ and back", () => {
-    fc.assert(
+  test("its worlds survive the way to TLA+ and back", async () => {
+    await fc.assert(
       fc.property(choices, (numbers) => {
         const world = walk(model, numbers).at(-1)!
         expect(sorted(throughTla(world))).toEqual(sorted(world))

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import type { Settings } from "../../../../../src/raft/Server.ts"
@@ -15,8 +15,8 @@ const settings: fc.Arbitrary<Settings> = fc.record({
   lease: number
 }, { noNullPrototype: true })
 
-test("Any settings can be said in commands, and are what the commands say", () => {
-  fc.assert(fc.property(settings, (wanted) => {
+test("Any settings can be said in commands, and are what the commands say", async () => {
+  await fc.assert(fc.property(settings, (wanted) => {
     const made = settingCommands(wanted, figure2).reduce((made, command) => withSetting(made, command)!, figure2)
     expect(made).toEqual(wanted)
   }))

@@ -45,10 +45,10 @@ describe("Random runs of real replicas", () => {
     expect(traces.reduce((sum, { lost }) => sum + lost, 0)).toBeGreaterThan(0)
   })
 
-  it("are the same in another process", () => {
+  it("are the same in another process", async () => {
     const other = spawnSync(process.execPath, [join(project, "test/check/runs/simulation/replicas/fingerprint.ts"), "3"], { encoding: "utf8" })
-    expect(other.stdout.trim()).toBe(fingerprint(3))
-    expect(fingerprint(4)).not.toBe(fingerprint(3))
+    expect(other.stdout.trim()).toBe(await fingerprint(3))
+    expect(await fingerprint(4)).not.toBe(await fingerprint(3))
   })
 
   it("in which too little happens don't pass", () => {

@@ -1,7 +1,7 @@
 // Goal: random runs of a sharded cluster violate nothing, and detect bugs in shard migration.
 // Method: a few runs of the unchanged code, and runs with injected bugs.
 import * as Result from "effect/Result"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -68,11 +68,13 @@ describe("Random runs of a sharded cluster", () => {
 })
 
 describe("Plans of runs", () => {
-  it("lose and duplicate enough messages for the gates, in the smallest gated batch", () => {
+  it("lose and duplicate enough messages for the gates, in the smallest gated batch", async () => {
     // Each percent of the network's makes at least so many per 1,000 steps.
     const perPercent = 7.5
     for (let seed = 0; seed < 25; seed++) {
-      const networks = fc.sample(shardedPlans(3, duration), { seed, numRuns: leastRuns }).map(({ network }) => network)
+      const networks = (await fc.sample(shardedPlans(3, duration), { seed, numRuns: leastRuns })).map(({ network }) =>
+        network
+      )
       const mean = (percent: (network: Conditions) => number) =>
         networks.reduce((sum, network) => sum + percent(network), 0) / leastRuns
       expect(perPercent * mean(({ lossPercent }) => lossPercent), `lost, seed ${seed}`).toBeGreaterThan(gates["lost"]!)

@@ -1,6 +1,6 @@
 // Goal: a coarse clock hides no stale read of calls that follow each other, and fails no correct store. Method: small
 // histories at each entry of the checker, and random ones beside a brute force that knows each client's order.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -110,8 +110,8 @@ const recorded = (clients) => {
 const overlaps = (history) =>
   history.some((a) => history.some((b) => a.call < b.return && b.call < a.return && a !== b))
 
-test("busy clients of a correct store pass, also with one number for all", () => {
-  fc.assert(fc.property(scripts(30), (clients) => {
+test("busy clients of a correct store pass, also with one number for all", async () => {
+  await fc.assert(fc.property(scripts(30), (clients) => {
     const history = recorded(clients)
     fc.pre(overlaps(history))
     expect(checkLinearizable(history, kv).verdict).toBe("ok")
@@ -128,9 +128,9 @@ const hasOrder = (left, client, value = null) =>
     && hasOrder(left.toSpliced(n, 1), client, x.op === "put" ? x.value : value)
   )
 
-test("with one wrong read, the verdict is that of a brute force", () => {
+test("with one wrong read, the verdict is that of a brute force", async () => {
   const verdicts = new Set()
-  fc.assert(
+  await fc.assert(
     fc.property(scripts(3), fc.nat(), fc.nat(), (clients, read, write) => {
       const history = recorded(clients)
       const [gets, puts] = ["get", "put"].map((name) => history.filter(({ op }) => op === name))

@@ -1,5 +1,5 @@
 // Goal: a report never shows two different values as the same. Method: documents that differ only in the middle.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { withDistinctTexts } from "../../../../../check/tools/linearizability/history/abridge.ts"
 import { abridged } from "../../../../../check/tools/linearizability/history/describe.ts"
@@ -42,10 +42,10 @@ test("no line ends between two spaces of a value", () => {
   }
 })
 
-test("versions with changes at any places stay distinct and short", () => {
+test("versions with changes at any places stay distinct and short", async () => {
   const base = Array.from({ length: 80 }, (_, n) => `w${n}`).join(" ")
   const edit = fc.tuple(fc.nat(base.length), fc.constantFrom("", "X", "YY"))
-  fc.assert(fc.property(fc.array(edit, { minLength: 2, maxLength: 6 }), (edits) => {
+  await fc.assert(fc.property(fc.array(edit, { minLength: 2, maxLength: 6 }), (edits) => {
     const texts = [...new Set(edits.map(([at, by]) => base.slice(0, at) + by + base.slice(at + 1)))]
     const shown = withDistinctTexts(() => texts.map(abridged))
     expect(new Set(shown).size).toBe(texts.length)

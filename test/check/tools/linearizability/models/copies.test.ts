@@ -1,5 +1,5 @@
 // Goal: a program gets copies of its arguments, which must be JSON.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { OnlineChecker, Recorder, sequential } from "../../../../../entries/linearizability.ts"
 import { argumentsOf } from "../../../../../check/tools/linearizability/models/arguments.ts"
@@ -14,9 +14,9 @@ test.each([Symbol("mode"), { mode: Symbol("mode") }])("a symbol in a later argum
   await expect(join(new Recorder({ online: { checker: new OnlineChecker(club) } }))).rejects.toThrow("must be JSON")
 })
 
-test("the copy of an argument equals its trip through JSON, except for Infinity and NaN", () => {
+test("the copy of an argument equals its trip through JSON, except for Infinity and NaN", async () => {
   const key = fc.constantFrom("a", "b", "1", "__proto__")
-  fc.assert(fc.property(fc.anything({ key, withDate: true }), (value) => {
+  await fc.assert(fc.property(fc.anything({ key, withDate: true }), (value) => {
     const text = JSON.stringify([value], (_, part) => typeof part === "number" ? { number: String(part) } : part)
     const copy = JSON.parse(text, (_, part) => part?.number === undefined ? part : Number(part.number))
     expect(argumentsOf({ length: 2 }, [value])).toStrictEqual([copy])

@@ -1,6 +1,6 @@
 // Goal: a model from `sequential` gives the right verdict, however its functions take their arguments and treat their
 // state. Method: small services, recorded in memory.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { runInNewContext } from "node:vm"
 import { describe, expect, test } from "vitest"
 import { checkLinearizable, Recorder, sequential } from "../../../../../entries/linearizability.ts"
@@ -35,7 +35,7 @@ describe("Equal calls", () => {
     expect(explanation.core).toEqual([39, 40])
   })
 
-  test("get the verdicts of a search that treats each call alone, also with unknown outcomes", () => {
+  test("get the verdicts of a search that treats each call alone, also with unknown outcomes", async () => {
     const ring = sequential(0, { incr: (n) => [(n + 1) % 3, n], reset: () => [0, null] })
     const plain = { name: "plain", init: 0, step: (n, x) => ring.step(n, x) }
     const call = fc.tuple(
@@ -44,23 +44,25 @@ describe("Equal calls", () => {
       fc.option(fc.nat(6), { freq: 3 }),
       fc.nat(2)
     )
-    const verdicts = fc.sample(fc.array(call, { minLength: 4, maxLength: 7 }), 600).map((calls) => {
-      const history = calls.map(([op, call, time, output], client) => ({
-        client,
-        op,
-        key: "k",
-        value: null,
-        call,
-        ...time === null
-          ? { return: null, output: null }
-          : { return: call + time, output: op === "incr" ? output : null }
-      }))
-      const [found, expected] = [ring, plain].map((m) =>
-        checkLinearizable(history, m, { explanations: false }).keys[0].verdict
-      )
-      expect(found).toBe(expected)
-      return found
-    })
+    const verdicts = (await fc.sample(fc.array(call, { minLength: 4, maxLength: 7 }), { numRuns: 600 })).map(
+      (calls) => {
+        const history = calls.map(([op, call, time, output], client) => ({
+          client,
+          op,
+          key: "k",
+          value: null,
+          call,
+          ...time === null
+            ? { return: null, output: null }
+            : { return: call + time, output: op === "incr" ? output : null }
+        }))
+        const [found, expected] = [ring, plain].map((m) =>
+          checkLinearizable(history, m, { explanations: false }).keys[0].verdict
+        )
+        expect(found).toBe(expected)
+        return found
+      }
+    )
     expect(new Set(verdicts)).toEqual(new Set(["ok", "illegal"]))
   })
 

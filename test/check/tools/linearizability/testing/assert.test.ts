@@ -1,6 +1,7 @@
 // Goal: `assertLinearizable` passes only a history that has tested each of its operations, and says why it fails.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
+import { runDetailsOf } from "../../../../../check/tools/support/fastCheck.ts"
 import * as library from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 
@@ -78,7 +79,7 @@ test("a property fails if an operation returns in no program, and passes if it t
       { op: "deposit", key: "k", value: 1, run: async (bank) => ++bank.sum },
       { op: "balance", key: "k", run: async (bank) => isDown() ? down("no route")() : bank.sum }
     )
-    return fc.check(linearizable(account, { system: () => ({ sum: 0 }), commands }), { seed: 1, numRuns: 10 })
+    return runDetailsOf(linearizable(account, { system: () => ({ sum: 0 }), commands }), { seed: 1, numRuns: 10 })
   }
   expect((await check(() => true)).errorInstance).toMatchObject({
     name: "NothingReturned",

@@ -1,5 +1,6 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
+import { runDetailsOf } from "../../../../../check/tools/support/fastCheck.ts"
 import { linearizable, NotLinearizable } from "../../../../../entries/linearizability/fast-check.ts"
 import type { Command } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 import { lostUpdate, rightServer, staleCache } from "../../../../../examples/linearizability/servers.ts"
@@ -15,7 +16,7 @@ const commands: fc.Arbitrary<Command<Server>> = fc.oneof(
   fc.tuple(key, value).map(([key, value]) => ({ op: "append", key, value, run: (server: Server) => server.append(key, value) }))
 )
 const seeds = Array.from({ length: 20 }, (_, seed) => seed)
-const check = (system: (schedule: Schedule) => Server, seed: number) => fc.check(linearizable(kv, { system, commands }), { seed, numRuns: 300 })
+const check = (system: (schedule: Schedule) => Server, seed: number) => runDetailsOf(linearizable(kv, { system, commands }), { seed, numRuns: 300 })
 
 describe("concurrent clients", () => {
   test("find nothing wrong with a right server", async () => {
@@ -38,7 +39,7 @@ describe("concurrent clients", () => {
   test("fail in the same way again, with a program, its steps, and an explanation", async () => {
     const withoutTimes = (error: unknown) => (error as Error).message.replaceAll(/\d+\.\.\d+/g, "").replaceAll(/[|=-]+/g, "")
     const first = await check(lostUpdate, 2)
-    const again = await fc.check(linearizable(kv, { system: lostUpdate, commands }), { seed: 2, path: first.counterexamplePath!, endOnFailure: true })
+    const again = await runDetailsOf(linearizable(kv, { system: lostUpdate, commands }), { seed: 2, path: first.counterexamplePath!, endOnFailure: true })
     expect(again.counterexample![0].choices).toEqual(first.counterexample![0].choices)
     expect(withoutTimes(again.errorInstance).split("The program:")[1]).toBe(withoutTimes(first.errorInstance).split("The program:")[1])
     const { message } = first.errorInstance as Error
@@ -62,13 +63,13 @@ describe("concurrent clients", () => {
       }
     }
     const property = (hasFailed: boolean) => linearizable(kv, { system: unsure, commands, hasFailed: () => hasFailed })
-    expect((await fc.check(property(false), { seed: 1, numRuns: 200 })).failed).toBe(false)
-    expect((await fc.check(property(true), { seed: 1, numRuns: 200 })).failed).toBe(true)
+    expect((await runDetailsOf(property(false), { seed: 1, numRuns: 200 })).failed).toBe(false)
+    expect((await runDetailsOf(property(true), { seed: 1, numRuns: 200 })).failed).toBe(true)
   })
 
   test("fail with the error of a mistaken program, and with others that are told to be no outcomes", async () => {
     const failing = (error: Error, isUnknown?: (error: unknown) => boolean) =>
-      fc.check(
+      runDetailsOf(
         linearizable(kv, {
           system: (schedule) => {
             const server = rightServer(schedule)
@@ -93,7 +94,7 @@ describe("concurrent clients", () => {
     const refusing = { get: () => Promise.reject(down), put: () => Promise.reject(down), append: () => Promise.reject(down) }
     for (const numRuns of [3, 100]) {
       for (const hasFailed of [() => false, () => true]) {
-        const { errorInstance, failed } = await fc.check(linearizable(kv, { system: () => refusing, commands, hasFailed }), { seed: 1, numRuns })
+        const { errorInstance, failed } = await runDetailsOf(linearizable(kv, { system: () => refusing, commands, hasFailed }), { seed: 1, numRuns })
         expect(failed).toBe(true)
         expect(errorInstance).toMatchObject({ name: "NothingReturned", message: expect.stringMatching(/^nothing was checked in 21 programs: .*no operation (was answered|succeeded)/), cause: down })
       }
@@ -120,7 +121,7 @@ describe("concurrent clients", () => {
       }
     }
     const property = linearizable(kv, { system: timed, close: (server) => void closed.push(server), commands, timeoutMs: 30, repetitions: 2 })
-    expect((await fc.check(property, { seed: 1, numRuns: 5 })).failed).toBe(false)
+    expect((await runDetailsOf(property, { seed: 1, numRuns: 5 })).failed).toBe(false)
     expect(closed).toHaveLength(10)
   })
 })

@@ -1,6 +1,6 @@
 // Goal: a test of one's own service gets the verdict of `lockstep verify`, and no verdict that the recorder or the model
 // has caused.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -13,6 +13,7 @@ import {
 } from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 import "../../../../../check/tools/linearizability/testing/vitest.ts"
+import { runDetailsOf } from "../../../../../check/tools/support/fastCheck.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const calls = { put: (value) => ({ op: "write", key: "k", value }), get: () => ({ op: "read", key: "k" }) }
@@ -159,7 +160,9 @@ describe("The option html", () => {
   test("works in a property too", async () => {
     const html = join(temporaryDirectory(), "failure.html")
     const commands = fc.constant({ op: "incr", key: "k", run: async () => 1 })
-    const { errorInstance } = await fc.check(linearizable(counter, { system: () => ({}), commands, html }), { seed: 1 })
+    const { errorInstance } = await runDetailsOf(linearizable(counter, { system: () => ({}), commands, html }), {
+      seed: 1
+    })
     expect(errorInstance.message).toContain(html)
     expect(existsSync(html)).toBe(true)
   })

@@ -1,6 +1,6 @@
 // Goal: a correct lock passes with `keepsNumber`, and is undecided without it. Method: a lock service
 // that loses one reply, through the recorder and through the property.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

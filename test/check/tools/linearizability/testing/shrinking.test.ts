@@ -1,6 +1,7 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { inspect } from "node:util"
 import { expect, test, vi } from "vitest"
+import { runDetailsOf } from "../../../../../check/tools/support/fastCheck.ts"
 import { sequential } from "../../../../../entries/linearizability.ts"
 import { linearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 
@@ -10,7 +11,7 @@ test.for([String, inspect, (error) => error.stack])(
     const describeState = vi.fn(String)
     const model = { ...sequential(0, { next: (n) => [n + 1, n] }), describeState }
     const commands = fc.constant({ op: "next", key: "k", run: async () => 0 })
-    const { errorInstance: error } = await fc.check(linearizable(model, { system: () => null, commands }))
+    const { errorInstance: error } = await runDetailsOf(linearizable(model, { system: () => null, commands }))
     expect(describeState).not.toHaveBeenCalled()
     expect(read(error)).toMatch(/^NotLinearizable: "k" is not linearizable: .* but the model returns 1.*The program:/s)
     expect(describeState).toHaveBeenCalled()

@@ -1,5 +1,5 @@
 // Goal: fingerprints are equal exactly where values are, and the tables return what was stored.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { FingerprintSet } from "../../../../../check/tools/protocol/explore/FingerprintSet.ts"
 import { Tree } from "../../../../../check/tools/protocol/explore/Tree.ts"
@@ -10,7 +10,7 @@ import { numberOf, same } from "../../../../../check/tools/protocol/values/index
 
 const hashOf = (value: unknown, origin: unknown = null): string => keyOf(snapshotOf(value, snapshotOf(origin), "x"))
 
-test("values have one hash exactly if they have one number", () => {
+test("values have one hash exactly if they have one number", async () => {
   const { value } = fc.letrec((tie) => {
     const parts = fc.array(tie("value"), { maxLength: 3 })
     const atom = fc.constantFrom(0, -0, 1, 2, 0.5, 2 ** 32, 1n, "", "1", "a", "b", true, false, null)
@@ -23,7 +23,7 @@ test("values have one hash exactly if they have one number", () => {
     ]
     return { value: fc.oneof({ maxDepth: 3 }, atom, ...composites) }
   })
-  const values = fc.sample(value, { numRuns: 3000, seed: 1 }).flatMap((one) => [one, same(one)])
+  const values = (await fc.sample(value, { numRuns: 3000, seed: 1 })).flatMap((one) => [one, same(one)])
   const distinct = (key: (value: unknown) => unknown): number => new Set(values.map((one) => key(one))).size
   const numbers = distinct((one) => numberOf(one))
   expect([distinct(hashOf), distinct((one) => `${numberOf(one)} ${hashOf(one)}`)]).toEqual([numbers, numbers])

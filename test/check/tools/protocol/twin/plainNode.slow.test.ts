@@ -89,7 +89,7 @@ describe.each<[string, (s: any, change: (draft: any) => void) => any]>([
     const put = ({ queues }, name) => queues[name].length < 2 ? [...queues[name], { size: 1 }] : queues[name]
     const next = (s) => ["p", "q"].map((name) => ["Put", name, { queues: { ...s.queues, [name]: put(s, name) } }])
     expect(await equal(fakeSpec({ init: queues().init, next }), queues())).toMatchObject({ verdict: "holds" })
-    const [execution] = fc.sample(executions(queues()), { seed: 1, numRuns: 1 })
+    const [execution] = await fc.sample(executions(queues()), { seed: 1, numRuns: 1 })
     expect(execution!.map(({ state }) => Level(state)).slice(0, 2)).toEqual([true, false])
   })
 })
@@ -196,7 +196,7 @@ describe.each(differences)("a result that depends on %s is that of Node", (_, ma
     const spec = fakeSpec({ init: [{ at: 0 }], next: ({ at }) => at === 0 ? [["Make", { at: 1 }]] : [] })
     expect(await outcomeOf(equal(spec, made({}), { toSpec: (s) => ({ at: seen(s) ? 2 : s.at }) }))).toBe("violated")
     expect(await outcomeOf(equal(spec, made({}), { toSpec: (s) => ({ at: Number(seen(s)) }) }))).toBe("holds")
-    const [execution] = fc.sample(executions<any>(made({ actions: { Make, Go } })), { seed: 1, numRuns: 1 })
+    const [execution] = await fc.sample(executions<any>(made({ actions: { Make, Go } })), { seed: 1, numRuns: 1 })
     expect(execution!.at(-1)!.state.at).toBe(2)
   })
 })
@@ -330,7 +330,7 @@ describe("a lookup by value in a collection of the state", () => {
     const twin = { init: [{ seen: new Set(), charges: 0 }], actions: { Charge: unlessSeen } }
     const next = (s) => s.charges === 0 ? [["Charge", { seen: new Set([{ order: 7 }]), charges: 1 }]] : []
     expect(await outcomeOf(equal(fakeSpec({ init: twin.init, next }), twin))).toContain("compares by identity")
-    expect(() => fc.sample(executions<any>(twin), { seed: 1 })).toThrow("compares by identity")
+    await expect(fc.sample(executions<any>(twin), { seed: 1 })).rejects.toThrow("compares by identity")
   })
 
   test("may add a duplicate that a later result shows", async () => {

@@ -37,7 +37,7 @@ describe("a forgotten return", () => {
   ])("is refused: %s", async (source) => {
     const [twin, message] = [counter(compiled(source)), /action Step: .*(is not returned|no return follows)/]
     await expect(explore(twin)).rejects.toThrow(message)
-    expect(() => fc.sample(executions(twin), { seed: 1 })).toThrow(message)
+    await expect(async () => await fc.sample(executions(twin), { seed: 1 })).rejects.toThrow(message)
   })
 
   test("in one branch of a helper is refused", async () => {
@@ -123,7 +123,7 @@ describe("a guard's error is reported although the twin catches it", () => {
   ])("%s", async (message, work) => {
     const { now } = performance
     await expect(explore(counter(caught(work)))).rejects.toThrow(message)
-    expect(() => fc.sample(executions(counter(caught(work))), { seed: 1 })).toThrow(message)
+    await expect(fc.sample(executions(counter(caught(work))), { seed: 1 })).rejects.toThrow(message)
     expect(performance.now).toBe(now)
   })
 

@@ -28,9 +28,9 @@ const { value } = fc.letrec((tie) => ({
   )
 }))
 
-test("two values have the same number exactly if they print alike", () => {
+test("two values have the same number exactly if they print alike", async () => {
   const numbers = new Map<string, number>()
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (a, origin) => {
       const n = numberOf(a)
       expect(show(valueOf(n))).toBe(show(a))
@@ -60,10 +60,10 @@ test("the order of a Set is right when there are more comparisons than remembere
   }
 })
 
-test("no object occurs twice in a copy", () => {
+test("no object occurs twice in a copy", async () => {
   const count = (part: unknown): number =>
     typeof part === "object" && part !== null ? [...partsOf(part)].reduce<number>((n, at) => n + count(at), 1) : 0
-  fc.assert(
+  await fc.assert(
     fc.property(value, (a) => {
       for (const whole of [[a, a, [a]], { x: a, y: a }, new Set([a, [a]]), new Map([[a, a], [[a], a]])]) {
         const copy = apart(same(whole))

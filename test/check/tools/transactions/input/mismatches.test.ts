@@ -2,7 +2,7 @@
 // Method: small histories; and random ones, compared with the linearizability of the same plain operations.
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { Level } from "../../../../../check/tools/transactions/history/levels.ts"
