@@ -1,5 +1,5 @@
 /** The sources of earlier releases, from the git history. dcf1bf7 is the last commit without intents. */
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs"
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
@@ -15,12 +15,16 @@ export const root = join(import.meta.dirname, "../../../..")
 export const hasRelease = (commit: string): boolean =>
   spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0
 
-/** A directory with these files of a commit. It lies below this checkout, so the files find its dependencies. */
+/**
+ * A directory with these files of a commit. It lies below this checkout, so the files find its dependencies. The
+ * exception is fast-check: they import its default export, which only version 4 has.
+ */
 const extract = (commit: string, files: ReadonlyArray<string>, prepare?: (directory: string) => void): string => {
-  const directory = join(root, ".cache", commit)
+  const directory = join(root, ".cache/releases", commit)
   if (!existsSync(directory)) {
     const partial = `${directory}-${process.pid}`
-    mkdirSync(partial, { recursive: true })
+    mkdirSync(join(partial, "node_modules"), { recursive: true })
+    symlinkSync("../../../../node_modules/fast-check-4", join(partial, "node_modules/fast-check"))
     const input = execFileSync("git", ["archive", commit, ...files, ":!*.test.ts"], { cwd: root, maxBuffer: 2 ** 28 })
     execFileSync("tar", ["x", "-C", partial], { input })
     prepare?.(partial)

@@ -1,7 +1,7 @@
 /**
  * Records the samples of a release in `releaseSamples/VERSION`, with the servers and the client library in CHECKOUT. The
  * default is this checkout. Extract another commit below `.cache`, so that its library and sampleMachine.ts load the same
- * copy of Effect. A sample that exists is never replaced.
+ * copy of Effect. If it needs fast-check 4, link that as OlderRelease.ts does. A sample that exists is never replaced.
  *
  *     node test/src/shell/wholeServer/recordSamples.ts [CHECKOUT]
  *
