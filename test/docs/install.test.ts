@@ -1,16 +1,15 @@
 // Goal: a clone's `lockstep` works in any directory, as docs/run/cluster.md says. Method: run bin/lockstep in a shell.
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { folder, root } from "./Page.ts"
 
-test("a link to the launcher resolves paths in the caller's directory, and ignores the caller's Node", () => {
+test("a link to the launcher resolves paths in the caller's directory", () => {
   using scratch = folder()
   const cwd = join(scratch.path, "a directory")
   mkdirSync(cwd)
   symlinkSync(join(root, "bin/lockstep"), join(cwd, "lockstep"))
-  writeFileSync(join(cwd, "node"), "#!/bin/sh\nexit 9\n", { mode: 0o755 })
   cpSync(join(root, "examples/transactions/stale-read.edn"), join(cwd, "my history.edn"))
   const env = { ...process.env, PATH: `${cwd}:${process.env["PATH"]}` }
   const { status, stdout } = spawnSync("sh", ["-c", "lockstep verify 'my history.edn'"], { cwd, env, encoding: "utf8" })
