@@ -15,7 +15,8 @@ test("an application compiles and runs with the oldest and the newest Effect", a
   output(checkout, "npm", "pack", "--pack-destination", here)
   const range = packageJson.peerDependencies.effect
   const oldest = range.slice(1)
-  const published: Array<string> = JSON.parse(output(here, "npm", "view", `effect@${range}`, "version", "--json"))
+  // npm prints a single version without a list.
+  const published = [JSON.parse(output(here, "npm", "view", `effect@${range}`, "version", "--json"))].flat()
   const newest = published.toSorted(new Intl.Collator("en", { numeric: true }).compare).at(-1)
   const tools = (["typescript", "@types/node"] as const).map((name) => `${name}@${packageJson.devDependencies[name]}`)
   const tarball = join(here, `lockstep-${packageJson.version}.tgz`)
