@@ -1,6 +1,6 @@
 // Goal: whatever a user gets wrong ends in one clear line and a documented exit code. Method: run the command line.
 import { readFileSync, writeFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
@@ -35,7 +35,7 @@ const oneLine = (args: ReadonlyArray<string>, status: number, line: RegExp, env?
 }
 
 const request = readFileSync(join(root, "traces/request.ndjson"), "utf8").split("\n")
-const noJava = { PATH: dirname(process.execPath) }
+const noJava = { PATH: temporaryDirectory() }
 
 describe("Bad usage and bad input: exit code 2, one line with file, line and reason", () => {
   it("an unknown command", () => oneLine(["explre"], 2, /Unknown subcommand "explre"/))

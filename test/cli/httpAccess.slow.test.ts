@@ -62,18 +62,21 @@ const serve = async (fields: object): Promise<{ readonly port: number; readonly 
   const server: Layer.Layer<never, unknown> = sharing === undefined
     ? layerServer(options)
     : layerShardedServer({ ...options, sharing, observer: () => Layer.empty })
-  // Layers are memoized, so the server adds its routes to this router.
+  // Each server builds a router of its own from this layer.
   const registered: Array<string> = []
-  const recording = Layer.tap(HttpRouter.layer, (context) =>
-    Effect.sync(() => {
-      const router = Context.get(context, HttpRouter.HttpRouter)
-      const { add } = router
-      vi.spyOn(router, "add").mockImplementation((method, path, ...rest) => {
-        registered.push(`${method} ${path}`)
-        return add(method, path, ...rest)
-      })
-    }))
-  await run(Layer.provide(server, recording))
+  const build = HttpRouter.layer.build.bind(HttpRouter.layer)
+  using _recording = vi.spyOn(HttpRouter.layer, "build").mockImplementation((...args) =>
+    Effect.tap(build(...args), (context) =>
+      Effect.sync(() => {
+        const router = Context.get(context, HttpRouter.HttpRouter)
+        const { add } = router
+        vi.spyOn(router, "add").mockImplementation((method, path, ...rest) => {
+          registered.push(`${method} ${path}`)
+          return add(method, path, ...rest)
+        })
+      }))
+  )
+  await run(server)
   expect(registered).toEqual(expect.arrayContaining(["GET /health", "GET /status", "POST /snapshot"]))
   return { port: portOf(file), routes: registered.toSorted() }
 }
