@@ -14,7 +14,7 @@ export interface Certificates {
 
 /** Despite its type, an empty subject is `undefined`. */
 const namesIn = ({ subject, subjectAltName }: Partial<X509Certificate>): string =>
-  subject?.replaceAll("\n", ", ") ?? subjectAltName ?? "no name"
+  subject?.replaceAll("\n", ", ") || subjectAltName || "no name"
 
 /**
  * The certificate of a connection's other side, in which any field may be absent. An error closes the connection.
