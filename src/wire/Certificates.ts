@@ -12,7 +12,7 @@ export interface Certificates {
   readonly key: string
 }
 
-/** Despite its type, an empty subject is `undefined`. */
+/** An empty subject is `undefined` or `""`, depending on the release of Node. */
 const namesIn = ({ subject, subjectAltName }: Partial<X509Certificate>): string =>
   subject?.replaceAll("\n", ", ") || subjectAltName || "no name"
 
