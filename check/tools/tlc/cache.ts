@@ -24,9 +24,13 @@ export const archiveName = (jar: string): string | undefined => {
   return `classes-${createHash("sha256").update(JSON.stringify(files)).digest("hex").slice(0, 16)}.jsa`
 }
 
-/** Java's arguments for the jar's archive, if it exists. Java would report an unusable one on its standard output. */
+/**
+ * Java's arguments for the jar's archive, if it exists. Java's reports on the archive are turned off, because they concern
+ * only the speed. It reports an error for each JVM with `--add-opens`, and still uses the archived classes.
+ */
 export const sharing = (jar: string): ReadonlyArray<string> | undefined => {
   const name = archiveName(jar)
   const archive = name && cacheDirectories().map((directory) => join(directory, name)).find(existsSync)
-  return archive ? [`-XX:SharedArchiveFile=${archive}`, "-Xlog:disable", "-Xlog:all=error:stderr"] : undefined
+  const logging = ["-Xlog:disable", "-Xlog:all=error,cds*=off,aot*=off:stderr"]
+  return archive ? [`-XX:SharedArchiveFile=${archive}`, ...logging] : undefined
 }
