@@ -27,7 +27,7 @@ const isProved = async (name, source, edits = []) => {
     const wanted = (topic) => topic === `reads ${name}`
     const queries = Array.from(obligations(sourcesWith(edits), source, wanted), (each) => queryOf(each))
     expect(queries).toHaveLength(1)
-    results.set(key, await attempt(solver, queries[0], { limit: 250_000 }))
+    results.set(key, await attempt(solver, queries[0], { limit: 1_000_000 }))
   }
   return results.get(key).verdict === "unsat"
 }

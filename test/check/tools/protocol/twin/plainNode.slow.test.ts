@@ -111,7 +111,7 @@ test("Immer may remove a record from a Set or an array", async () => {
   expect(finding).toMatchObject({ verdict: "holds", counts: { states: 12 } })
 })
 
-test("two equal records that one recipe of Immer adds must pass through same", async () => {
+test("one recipe of Immer may add two equal records, with or without same", async () => {
   const sending = (make: (message: object) => object): object => ({
     init: [{ p: [], q: [] }],
     actions: {
@@ -123,7 +123,7 @@ test("two equal records that one recipe of Immer adds must pass through same", a
     always: { Level: (s) => s.p.length === s.q.length }
   })
   const outcomes = [await explored(sending((message) => message)), await explored(sending(same))]
-  expect(outcomes).toEqual([expect.stringContaining("pass both through same()"), "holds"])
+  expect(outcomes).toEqual(["holds", "holds"])
 })
 
 test("Immer may change a Set of records", async () => {
