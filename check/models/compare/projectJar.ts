@@ -1,11 +1,11 @@
 /** Finds the jar with which TLC checks the project's models. */
 import * as Effect from "effect/Effect"
 import { findProgram } from "../../tools/support/findProgram.ts"
-import { findJar, isUsualJar, NoJava } from "../../tools/tlc/Jar.ts"
+import { findJar, isUsualJar, withoutJava } from "../../tools/tlc/Jar.ts"
 
 /** The jar that `findJar` finds. Missing Java is reported first, because the jar is useless without it. */
 export const projectJar = Effect.gen(function*() {
-  if (findProgram(["java"]) === undefined) return yield* new NoJava()
+  if (findProgram(["java"]) === undefined) return yield* withoutJava()
   return yield* findJar()
 })
 

@@ -16,7 +16,8 @@ const roots: ReadonlyArray<string> = [
   "check/models/compare/checkLiveness.ts",
   "check/tools/explorer/Graph.ts",
   "check/tools/protocol/spec/java/*.java",
-  "check/tools/tlc/*.java"
+  "check/tools/tlc/*.java",
+  "check/tools/tlc/patches/*.java"
 ]
 
 interface Source {

@@ -11,7 +11,8 @@ const setUp: ReadonlyArray<string> = [
   "check/tools/protocol/spec/setUpTlc.ts",
   "check/tools/tlc/cache.ts",
   "check/tools/tlc/Jar.ts",
-  "check/tools/tlc/SharedClasses.ts"
+  "check/tools/tlc/javaVersion.ts",
+  "check/tools/tlc/sharedClasses.ts"
 ]
 
 /** These files refuse bad input or an allocation, or produce the text of a failure, a note or a report. */

@@ -8,16 +8,14 @@ import * as Stream from "effect/Stream"
 import { spawn } from "node:child_process"
 import type { ChildProcessWithoutNullStreams } from "node:child_process"
 import { once } from "node:events"
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import type { Socket } from "node:net"
 import { tmpdir } from "node:os"
-import { delimiter, join } from "node:path"
-import { NoJava } from "./Jar.ts"
+import { join } from "node:path"
+import { starting } from "./Jar.ts"
 import { frequentProgress, javaCommand, quickly, residentOptions } from "./javaOptions.ts"
-import { memoClass } from "./memoClass.ts"
+import { failedStart } from "./javaVersion.ts"
 import { mended } from "./mended.ts"
-import { residentClass } from "./residentClass.ts"
-import { sharedClasses } from "./SharedClasses.ts"
 
 /** Enough for whatever is done in seconds. */
 const heapMb = 2_048
@@ -38,50 +36,27 @@ interface Resident {
 
 const idle = new Set<Resident>()
 
-const start = (jar: string, shared: ReadonlyArray<string>) =>
-  Effect.tryPromise({
-    try: async () => {
-      const folder = mkdtempSync(join(tmpdir(), "tlc-"))
-      const classes = join(folder, "classes")
-      mkdirSync(classes)
-      writeFileSync(join(classes, "Memo.class"), memoClass)
-      writeFileSync(join(classes, "Resident.class"), residentClass)
-      const java = spawn(
-        ...javaCommand(folder, [
-          ...shared,
-          ...residentOptions,
-          `-Xmx${heapMb}m`,
-          ...quickly,
-          ...frequentProgress,
-          "-cp",
-          `${jar}${delimiter}${classes}`,
-          ...mended(jar, classes, "Resident"),
-          jar
-        ]),
-        { cwd: folder }
-      )
-      const resident: Resident = {
-        jar,
-        java,
-        folder,
-        ended: new Promise((resolve) => java.once("close", resolve)),
-        complaints: "",
-        isFree: false
-      }
-      java.stderr.setEncoding("utf8").on("data", (text: string) => resident.complaints += text)
-      // Whoever writes to one that has ended learns it by its exit code.
-      java.stdin.on("error", () => {})
-      java.once("exit", () => idle.delete(resident))
-      try {
-        await once(java, "spawn")
-      } catch (error) {
-        rmSync(folder, { recursive: true, force: true })
-        throw error
-      }
-      return resident
-    },
-    catch: () => new NoJava()
-  })
+const start = async (jar: string, signal: AbortSignal): Promise<Resident> => {
+  const folder = mkdtempSync(join(tmpdir(), "tlc-"))
+  try {
+    const directory = join(folder, "classes")
+    const classes = ["Memo", "Resident"] as const
+    const main = await mended({ jar, program: "checker", directory, classes, main: "Resident", signal })
+    const options = [...residentOptions, `-Xmx${heapMb}m`, ...quickly, ...frequentProgress]
+    const java = spawn(...javaCommand(folder, [...options, ...main, jar]), { cwd: folder })
+    const ended = new Promise((resolve) => java.once("close", resolve))
+    const resident: Resident = { jar, java, folder, ended, complaints: "", isFree: false }
+    java.stderr.setEncoding("utf8").on("data", (text: string) => resident.complaints += text)
+    // Whoever writes to one that has ended learns it by its exit code.
+    java.stdin.on("error", () => {})
+    java.once("exit", () => idle.delete(resident))
+    await once(java, "spawn").catch((error: Error) => failedStart(error.message))
+    return resident
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true })
+    throw error
+  }
+}
 
 /** Whether this process stays for its sake. */
 const hold = ({ java }: Resident, isHeld: boolean): void => {
@@ -91,8 +66,8 @@ const hold = ({ java }: Resident, isHeld: boolean): void => {
   }
 }
 
-const take = Effect.fnUntraced(function*(jar: string, shared: ReadonlyArray<string>) {
-  const resident = [...idle].find((one) => one.jar === jar) ?? (yield* start(jar, shared))
+const take = Effect.fnUntraced(function*(jar: string) {
+  const resident = [...idle].find((one) => one.jar === jar) ?? (yield* starting((signal) => start(jar, signal)))
   idle.delete(resident)
   hold(resident, true)
   resident.isFree = false
@@ -126,8 +101,7 @@ export const runResident = Effect.fnUntraced(function*<E, R>(
   options: ReadonlyArray<string>,
   onLine: (line: string) => Effect.Effect<void, E, R>
 ) {
-  const shared = yield* sharedClasses(jar)
-  const resident = yield* Effect.acquireRelease(take(jar, shared), leave)
+  const resident = yield* Effect.acquireRelease(take(jar), leave)
   const { ended, java } = resident
   java.stdin.write(`${[library, ...options].map(encodeURIComponent).join(" ")}\n`)
   let exitCode: string | undefined

@@ -10,16 +10,16 @@ import * as ChildProcess from "effect/process/ChildProcess"
 import type * as ChildProcessSpawner from "effect/process/ChildProcessSpawner"
 import { existsSync } from "node:fs"
 import { availableParallelism } from "node:os"
-import { delimiter, join, resolve } from "node:path"
-import { isUsualJar, NoJava } from "./Jar.ts"
+import { join, resolve } from "node:path"
+import { isUsualJar, starting, withoutJava } from "./Jar.ts"
+import type { CannotStart } from "./Jar.ts"
 import { frequentProgress, javaCommand, quickly } from "./javaOptions.ts"
-import { memoClass } from "./memoClass.ts"
+import { failedStart } from "./javaVersion.ts"
 import { mended } from "./mended.ts"
 import { withoutPickedUp } from "./messages.ts"
 import { ReportReader } from "./Report.ts"
 import type { Progress, TlcReport } from "./Report.ts"
 import { runResident } from "./Resident.ts"
-import { sharedClasses } from "./SharedClasses.ts"
 
 /** The specification, its configuration or the trace in it is not one that TLC can run. Users mend the file. */
 export class SpecRefused extends Data.TaggedError("SpecRefused")<{
@@ -88,7 +88,7 @@ export interface TlcResult extends TlcReport {
 /** Runs TLC on a module to its end. Violations are results; errors are a specification that cannot run at all. */
 export const runTlc: (run: TlcRun) => Effect.Effect<
   TlcResult,
-  SpecRefused | TlcCrashed | NoJava,
+  SpecRefused | TlcCrashed | CannotStart,
   FileSystem.FileSystem | ChildProcessSpawner.ChildProcessSpawner
 > = Effect.fnUntraced(function*(run: TlcRun) {
   const files = yield* FileSystem.FileSystem
@@ -125,6 +125,7 @@ export const runTlc: (run: TlcRun) => Effect.Effect<
   const refusal = reader.refusal()
   if (refusal !== undefined) return yield* new SpecRefused({ message: refusal, warnings: reader.warned })
   if (reader.exhausted !== undefined) return yield* new TlcCrashed({ message: `TLC: ${reader.exhausted}`, warnings: reader.warned })
+  if (ended !== undefined && !reader.hasBegun) return yield* starting(() => failedStart(`${ended.complaints}\n${reader.firstPrinted ?? ""}`))
   if (ended !== undefined && !reader.complete) {
     const first = withoutPickedUp(ended.complaints).split("\n").find((line) => line.trim() !== "") ?? reader.firstPrinted ?? "no message"
     return yield* new TlcCrashed({ message: `TLC ended with exit code ${ended.exitCode}: ${first}`, warnings: reader.warned })
@@ -144,23 +145,19 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   withClasses: boolean,
   onLine: (line: string) => Effect.Effect<void, E, R>
 ) {
-  const files = yield* FileSystem.FileSystem
-  // In a folder of its own: TLC copies it to where it puts its standard modules.
-  const classes = join(temporary, "classes")
-  yield* files.makeDirectory(classes)
-  if (withClasses) yield* files.writeFile(join(classes, "Memo.class"), memoClass)
-  const shared = run.main === undefined ? yield* sharedClasses(run.jar) : []
+  // In a folder of its own: TLC copies a class to where it puts its standard modules.
+  const start = { jar: run.jar, program: "checker", directory: join(temporary, "classes"), main: "tlc2.TLC" } as const
+  const main = run.main ?? (yield* starting((signal) => mended({ ...start, classes: withClasses ? ["Memo"] : [], signal })))
   const java = yield* ChildProcess.make(...javaCommand(temporary, [
-    ...shared,
     ...(run.heapMb === undefined ? [] : [`-Xmx${run.heapMb}m`]),
     ...(run.brief === true ? quickly : []),
     ...(run.stop === undefined ? [] : frequentProgress),
     ...(run.java ?? []),
     ...(run.library === undefined ? [] : [`-DTLA-Library=${run.library}`]),
-    ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, ...mended(run.jar, classes, "tlc2.TLC")]),
+    ...main,
     ...options
   ]), { cwd: run.dir, stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
-    .pipe(Effect.mapError((error) => isNotFound(error) ? new NoJava() : error))
+    .pipe(Effect.mapError((error) => isNotFound(error) ? withoutJava() : error))
   const [exitCode, , complaints] = yield* Effect.all([
     java.exitCode,
     java.stdout.pipe(Stream.decodeText(), Stream.splitLines, Stream.runForEach(onLine)),

@@ -1,7 +1,7 @@
 /** The command line of every JVM that Lockstep starts. */
 
 /** A program and its arguments, as `spawn`, `execFile` and `ChildProcess.make` take them. */
-type Command = readonly [program: string, args: Array<string>]
+export type Command = readonly [program: string, args: Array<string>]
 
 /**
  * Java with the options that every JVM needs, followed by `args`, which can override them. The jar unpacks its standard

@@ -1,30 +1,83 @@
-/** Starts a main class on TLC through Mend.java, and without TLC's execution statistics. */
-import { createHash } from "node:crypto"
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
-import { usualJar } from "./cache.ts"
-import { mendClass, patcherClass } from "./mendClass.ts"
+/**
+ * Starts a main class on TLC with the patches of the directory `patches`, and without TLC's execution statistics.
+ * The patched classes are made on first use, and kept in the cache as a jar. This file loads without Effect.
+ */
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
+import { delimiter, dirname, join, resolve } from "node:path"
+import { addToCache, cachedFile, sha256, usualJar } from "./cache.ts"
+import { classes } from "./classes.ts"
+import { execute } from "./execute.ts"
+import { javaCommand, quickly, serialCollector } from "./javaOptions.ts"
+import { failedStart } from "./javaVersion.ts"
+import { sharedClasses } from "./sharedClasses.ts"
+import { ToolMissing } from "./ToolMissing.ts"
 import { withoutStatistics } from "./withoutStatistics.ts"
 
-/**
- * Writes the classes into `classes`, a directory of the class path, and returns Java's arguments for `main`. `entry` is
- * the class that applies the patches.
- */
-export const mended = (
-  jar: string,
-  classes: string,
-  main: string,
-  entry: readonly [name: string, file: Uint8Array] = ["Mend", mendClass]
-): ReadonlyArray<string> => {
-  const home = withoutStatistics(classes)
-  const bytes = existsSync(jar) ? readFileSync(jar) : undefined
-  // An early TLC lacks the package of the patches. Java reports a missing jar.
-  if (!bytes?.includes("tlc2/value/impl/Value.class")) return [home, main]
-  const isPinned = createHash("sha256").update(bytes).digest("hex") === usualJar
-  const directory = join(classes, "tlc2", "value", "impl")
-  mkdirSync(directory, { recursive: true })
-  for (const [name, file] of new Map([["Patcher", patcherClass], ["Mend", mendClass], entry])) {
-    writeFileSync(join(directory, `${name}.class`), file)
+const checker = [
+  "tlc2/value/impl/ValuePatches",
+  "tlc2/tool/liveness/LivenessPatches",
+  "tlc2/tool/ProgressPatches"
+]
+
+/** A jar is refused only for a program whose patches do not fit it. */
+const patchesOf = {
+  checker,
+  distributed: [...checker, "tlc2/tool/distributed/DistributedPatches"],
+  translator: ["pcal/PlusCalPatches"]
+}
+
+/** Patcher.java's exit code for a patch that finds no place. */
+const unfitStatus = 4
+
+export interface Start {
+  readonly jar: string
+  readonly program: keyof typeof patchesOf
+  /** A temporary directory for the class path, which lasts as long as the JVM. */
+  readonly directory: string
+  /** TLC would take either class for the operators of a module of its name, so a JVM gets them only on request. */
+  readonly classes?: ReadonlyArray<"Memo" | "Resident">
+  readonly main: string
+  readonly signal?: AbortSignal | undefined
+}
+
+const writeClasses = (directory: string, names: ReadonlyArray<string>): void => {
+  for (const name of names) {
+    const file = join(directory, `${name}.class`)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, classes[name]!, "base64")
   }
-  return [home, `-Dmend.pinned=${isPinned}`, `tlc2.value.impl.${entry[0]}`, main]
+}
+
+const patch = async ({ jar, program, signal }: Start, isPinned: boolean, file: string, cwd: string): Promise<void> => {
+  writeClasses(cwd, Object.keys(classes).filter((name) => name.includes("/")))
+  const patcher = ["lockstep.Patcher", resolve(jar), String(isPinned), cwd, file, ...patchesOf[program]]
+  const command = javaCommand(cwd, [...quickly, ...serialCollector, "-cp", cwd, ...patcher])
+  const { output, status } = await execute(command, { cwd, signal })
+  if (status === unfitStatus) {
+    throw new ToolMissing(
+      `${jar} does not fit: Lockstep cannot patch the known faults of TLC in ${output.split(/[,\n]/)[0]}. `
+        + "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one"
+    )
+  }
+  if (status !== 0) await failedStart(output)
+}
+
+let digest: string | undefined
+
+/** Java's arguments up to `main`. Rejects with ToolMissing if Java or the jar does not fit. */
+export const mended = async (start: Start): Promise<ReadonlyArray<string>> => {
+  const { directory, jar, main, program, signal } = start
+  if (statSync(jar, { throwIfNoEntry: false })?.isFile() !== true) throw new ToolMissing(`${jar}: no such file`)
+  const checksum = sha256(readFileSync(jar))
+  const isPinned = checksum === usualJar
+  const home = withoutStatistics(directory)
+  digest ??= sha256(Object.values(classes).join())
+  const name = `patches-${sha256([checksum, digest, ...patchesOf[program]].join()).slice(0, 16)}.jar`
+  const patches = cachedFile(name)
+    ?? await addToCache(name, directory, (file, cwd) => patch(start, isPinned, file, cwd))
+  const jars = [patches, resolve(jar)]
+  const sharing = program === "checker" ? await sharedClasses(jars, directory, signal) : []
+  writeClasses(directory, start.classes ?? [])
+  const classPath = [...jars, directory].join(delimiter)
+  return [...sharing, home, "-cp", classPath, `-Dmend.pinned=${isPinned}`, "lockstep.Main", main]
 }

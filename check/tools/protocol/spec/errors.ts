@@ -1,10 +1,7 @@
 /** The failures of a `Spec`, beside `ProtocolError` itself. */
 import { ProtocolError } from "../values/index.ts"
 
-/** Java or TLC's jar is missing, or does not fit. The message is one line. */
-export class ToolMissing extends Error {
-  override readonly name: string = "ToolMissing"
-}
+export { ToolMissing } from "../../tlc/ToolMissing.ts"
 
 /** TLC could not evaluate an expression, or an `Assert` failed. The `Spec` remains usable. */
 export class EvaluationError extends ProtocolError {

@@ -1,15 +1,13 @@
 /** Starts the JVM that runs the oracle (java/Oracle.java). The JVM ends when its input does, hence with this process. */
 import { spawn } from "node:child_process"
-import { mkdirSync, writeFileSync } from "node:fs"
 import type { Socket } from "node:net"
-import { delimiter, join, resolve } from "node:path"
+import { join, resolve } from "node:path"
+import { isPinnedJar } from "../../tlc/cache.ts"
 import { javaCommand, quickly, residentOptions, serialCollector } from "../../tlc/javaOptions.ts"
-import { memoClass } from "../../tlc/memoClass.ts"
+import { failedStart } from "../../tlc/javaVersion.ts"
 import { mended } from "../../tlc/mended.ts"
-import { residentClass } from "../../tlc/residentClass.ts"
 import { ToolMissing } from "./errors.ts"
-import { findTlc, isPinnedJar, sharingFor } from "./findTlc.ts"
-import { oracleClasses } from "./oracleClasses.ts"
+import { findTlc } from "./findTlc.ts"
 import { isFile, sourceOf } from "./readable.ts"
 
 export interface Launch {
@@ -51,8 +49,6 @@ const flags = [
   "-Xlog:all=error:stderr"
 ]
 
-const oracle = "tlc2.tool.impl.Oracle"
-
 /** Oracle.java's exit codes for a module that TLC refuses, and for a jar without the internals that it uses. */
 export const refusedStatus = 2
 const unfitStatus = 4
@@ -63,46 +59,37 @@ export const importsMemo = (directory: string): boolean => {
   return isFile(file) && sourceOf(file).includes("Memo.java")
 }
 
-const writeClasses = (classes: string, withMemo: boolean): void => {
-  const tlcPackage = join(classes, "tlc2", "tool", "impl")
-  mkdirSync(tlcPackage, { recursive: true })
-  for (const [name, bytes] of Object.entries(oracleClasses)) {
-    writeFileSync(join(tlcPackage, `${name}.class`), bytes, "base64")
-  }
-  if (withMemo) writeFileSync(join(classes, "Memo.class"), memoClass)
-}
-
 /** A resident JVM takes its modules from its input (residentJvm.ts). */
 export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm> => {
   const { directory, name, nil, onMessages, onOutput, signal, ...given } = launch
   const jar = given.jar === undefined ? await findTlc(signal) : resolve(given.jar)
-  const sharing = await sharingFor(jar, signal)
   const isPinned = isPinnedJar(jar)
+  const main = await mended({
+    jar,
+    program: "checker",
+    directory: join(directory, "classes"),
+    classes: isResident ? ["Memo", "Resident"] : isPinned && importsMemo(directory) ? ["Memo"] : [],
+    main: `tlc2.tool.impl.${isResident ? "ResidentOracle" : "Oracle"}`,
+    signal
+  })
   signal.throwIfAborted()
-  const classes = join(directory, "classes")
-  writeClasses(classes, isResident || (isPinned && importsMemo(directory)))
-  if (isResident) writeFileSync(join(classes, "Resident.class"), residentClass)
-  const main = isResident
-    ? [...residentOptions, ...mended(jar, classes, "tlc2.tool.impl.ResidentOracle"), jar]
-    : [...mended(jar, classes, oracle), name, name, nil]
   const java = spawn(
     ...javaCommand(directory, [
-      ...sharing,
       ...flags,
       ...given.java,
       `-Doracle.temporary=${directory}`,
-      "-cp",
-      `${jar}${delimiter}${classes}`,
-      ...main
+      ...isResident ? [...residentOptions, ...main, jar] : [...main, name, name, nil]
     ]),
     // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
     { cwd: directory, detached: process.platform !== "win32" }
   )
 
   let messages = ""
+  let hasBegun = false
   java.stdout.on("data", onOutput)
   java.stderr.setEncoding("utf8").on("data", (text: string) => {
     messages = (messages + text).slice(-1_000_000)
+    hasBegun ||= messages.includes("@!@!@STARTMSG")
     onMessages?.(text)
   })
   // The exit reports the cause of a failed write.
@@ -125,14 +112,13 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
     java.on("close", (code, killer) => end(code ?? killer!))
   }).then(async (status): Promise<Exit> => {
     if (signal.aborted || status === refusedStatus) return { status, messages }
-    await (await import("./setUpTlc.ts")).checkJava()
-    if (isPinned || (status !== unfitStatus && !/java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
-      return { status, messages }
+    if (!isPinned && (status === unfitStatus || /java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
+      throw new ToolMissing(
+        `${jar} does not fit: this tool uses internals of TLC that this build lacks. `
+          + "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one"
+      )
     }
-    throw new ToolMissing(
-      `${jar} does not fit: this tool uses internals of TLC that this build lacks. `
-        + "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one"
-    )
+    return hasBegun ? { status, messages } : failedStart(messages)
   })
   return { write: (line) => void java.stdin.write(`${line}\n`), hold, ended }
 }

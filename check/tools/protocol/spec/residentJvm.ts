@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { isPinnedJar } from "./findTlc.ts"
+import { isPinnedJar } from "../../tlc/cache.ts"
 import { importsMemo, startJvm } from "./jvm.ts"
 import type { Exit, Jvm, Launch } from "./jvm.ts"
 import { isFile } from "./readable.ts"

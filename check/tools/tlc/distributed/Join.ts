@@ -8,8 +8,9 @@ import * as ChildProcess from "effect/process/ChildProcess"
 import { connect } from "node:net"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
-import { NoJava } from "../Jar.ts"
+import { starting, withoutJava } from "../Jar.ts"
 import { javaCommand } from "../javaOptions.ts"
+import { failedStart } from "../javaVersion.ts"
 import { withoutPickedUp } from "../messages.ts"
 import { crashOf, TlcCrashed } from "../Tlc.ts"
 import { mainOf, packageName } from "./Main.ts"
@@ -94,10 +95,8 @@ export const joinServer = Effect.fnUntraced(
     })
     const [exitCode = 0] = (yield* Effect.raceFirst(toItsEnd, withoutServer)) ?? []
     if (completed) return
-    if (exitCode !== 0) {
-      const cause = joined || first === "" ? "" : `: ${first}`
-      return yield* new TlcCrashed({ message: `TLC's Java ended with exit code ${exitCode}${cause}` })
-    }
+    if (exitCode !== 0 && !joined) return yield* starting(() => failedStart(first))
+    if (exitCode !== 0) return yield* new TlcCrashed({ message: `TLC's Java ended with exit code ${exitCode}` })
     return yield* new ServerGone({
       message: `the server at ${textOf(server)} is gone before ${
         joined ? "all was explored" : "this worker had joined"
@@ -109,7 +108,7 @@ export const joinServer = Effect.fnUntraced(
     "PlatformError",
     (error) =>
       Effect.fail(
-        error.reason._tag === "NotFound" ? new NoJava() : crashOf(error)
+        error.reason._tag === "NotFound" ? withoutJava() : crashOf(error)
       )
   )
 )

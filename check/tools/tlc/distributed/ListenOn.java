@@ -1,3 +1,5 @@
+package lockstep;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -6,7 +8,7 @@ import java.rmi.server.RMISocketFactory;
 import java.util.Arrays;
 
 /**
- * Runs a main class whose remote objects listen on one address: java ListenOn ADDRESS CLASS ARGUMENT...
+ * Runs a main class whose remote objects listen on one address: java lockstep.ListenOn ADDRESS CLASS ARGUMENT...
  * By themselves they listen on all, and no property of Java's says otherwise.
  */
 public final class ListenOn extends RMISocketFactory {

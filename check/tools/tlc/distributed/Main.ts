@@ -1,13 +1,10 @@
 /** The Java arguments that the server and the workers of TLC's distributed mode share. */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
-import { delimiter } from "node:path"
 import { addressOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
+import { starting } from "../Jar.ts"
 import { mended } from "../mended.ts"
-import { classFile } from "./classFile.ts"
-import { exportedSetClass } from "./exportedSetClass.ts"
-import { mendDistributedClass } from "./mendDistributedClass.ts"
 
 /** Where TLC's servers listen unless told. */
 export const usualPort = 10_997
@@ -25,17 +22,14 @@ const reportMs = 3_000
 export const mainOf = Effect.fnUntraced(
   function*(jar: string, name: "TLCServer" | "TLCWorker", host: string, port: number) {
     const files = yield* FileSystem.FileSystem
-    const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
-    yield* files.writeFile(`${dir}/ListenOn.class`, classFile)
-    yield* files.writeFile(`${dir}/ExportedSet.class`, exportedSetClass)
+    const directory = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
+    const start = { jar, program: "distributed", directory, main: "lockstep.ListenOn" } as const
     return [
-      "-Dtlc2.tool.fp.FPSet.impl=ExportedSet",
+      "-Dtlc2.tool.fp.FPSet.impl=lockstep.ExportedSet",
       `-D${packageName}.TLCServer.port=${port}`,
       `-D${packageName}.TLCServer.report=${reportMs}`,
       `-Djava.rmi.server.hostname=${host}`,
-      "-cp",
-      `${dir}${delimiter}${jar}`,
-      ...mended(jar, dir, "ListenOn", ["MendDistributed", mendDistributedClass]),
+      ...yield* starting((signal) => mended({ ...start, signal })),
       host,
       `${packageName}.${name}`
     ]

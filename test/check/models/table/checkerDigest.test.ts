@@ -32,9 +32,9 @@ const withLines = (lines: Readonly<Record<string, string>>): string => {
 const matcher = "check/tools/protocol/equal/Matcher.ts"
 
 test.each([
-  "check/tools/tlc/memoClass.ts",
-  "check/tools/tlc/Mend.java",
-  "check/tools/protocol/spec/oracleClasses.ts",
+  "check/tools/tlc/classes.ts",
+  "check/tools/tlc/patches/ValuePatches.java",
+  "check/tools/protocol/spec/java/Oracle.java",
   matcher,
   "check/models/compare/compareGraphs.ts"
 ])("the digest covers the code of %s, and not its comments", (file) => {
@@ -49,7 +49,7 @@ test.each([
   "check/tools/protocol/finding/verdict.ts",
   "check/tools/protocol/spec/hazards.ts",
   "check/tools/protocol/spec/residentJvm.ts",
-  "check/tools/tlc/mendClass.ts",
+  "check/tools/tlc/mended.ts",
   "check/tools/tlc/messages.ts"
 ])("the digest covers %s", (file) => {
   expect(withLines({ [file]: "code()" })).not.toBe(usual)

@@ -1,14 +1,11 @@
 // Goal: Memo.java computes what spec/Memo.tla defines. Method: assumptions that compare both, value by value.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { readFileSync, rmSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
-import { memoClass } from "../../../../check/tools/tlc/memoClass.ts"
-import { residentClass } from "../../../../check/tools/tlc/residentClass.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
@@ -17,7 +14,6 @@ const dir = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
 /** TLC on a module with these definitions, whose variable x takes the values 0, 1 and 2. */
 const tlc = (definitions: string, checked = "") => {
@@ -45,27 +41,6 @@ ${definitions}
     })
   }))
 }
-
-test.skipIf(!javac.startsWith("javac 25"))(
-  "the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 25)",
-  async () => {
-    const jar = await run(findJar())
-    for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
-      execFileSync("javac", [
-        "--release",
-        "25",
-        "-g:none",
-        "-cp",
-        jar,
-        "-d",
-        dir,
-        join(root, `check/tools/tlc/${name}.java`)
-      ])
-      expect(readFileSync(join(dir, `${name}.class`)).equals(bytes)).toBe(true)
-      rmSync(join(dir, `${name}.class`))
-    }
-  }
-)
 
 describe.skipIf(!hasJava)("With Java", () => {
   test("each operator returns the value of its definition, also on a repeated call", async () => {

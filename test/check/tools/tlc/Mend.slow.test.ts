@@ -1,18 +1,12 @@
 // Goal: the faults of TLC that Mend.java patches change no verdict.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { tla, tlc } from "../../../../entries/protocol.ts"
-import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
-import { mendDistributedClass } from "../../../../check/tools/tlc/distributed/mendDistributedClass.ts"
-import { mendClass, patcherClass } from "../../../../check/tools/tlc/mendClass.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
 import { currentJar, pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"
 
-const { directory, write } = moduleWriter()
-const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
+const { write } = moduleWriter()
 
 write(
   "Queue",
@@ -40,25 +34,6 @@ First == -Last - 1
 EndsHold == (Last - 1) .. Last \subseteq {Last - 1, Last} /\ {k + 0 : k \in First .. First + 1} = {First, First + 1}
 Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop \/ ~EndsHold`,
   "INIT Init NEXT Next INVARIANT Wrong"
-)
-
-test.skipIf(!javac.startsWith("javac 25"))(
-  "the shipped classes are those of their sources (needs javac 25)",
-  async () => {
-    const options = ["-J-XX:TieredStopAtLevel=1", "--release", "25", "-g:none", "-XDstringConcat=inline"]
-    const sources = ["Mend", "Patcher", "distributed/MendDistributed"]
-      .map((name) => join(import.meta.dirname, `../../../../check/tools/tlc/${name}.java`))
-    execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", directory, ...sources])
-    for (
-      const [name, shipped] of Object.entries({
-        Mend: mendClass,
-        Patcher: patcherClass,
-        MendDistributed: mendDistributedClass
-      })
-    ) {
-      expect(readFileSync(join(directory, `tlc2/value/impl/${name}.class`)).equals(shipped), name).toBe(true)
-    }
-  }
 )
 
 describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {

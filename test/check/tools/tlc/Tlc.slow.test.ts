@@ -34,15 +34,15 @@ const fresh = (name: string) => {
 }
 
 describe("finding Java and the jar", () => {
-  test("without java on the path the error is NoJava", async () => {
+  test("without java on the path the error is CannotStart", async () => {
     expect(await failure(findJava({ PATH: fresh("empty-path") })))
-      .toBe("NoJava: no Java found: TLC needs Java 25 or newer on the PATH")
+      .toBe("CannotStart: no Java found: TLC needs Java 25 or newer on the PATH")
   })
 
   test("an old Java is named", async () => {
     const bin = fresh("old-java")
     writeFileSync(join(bin, "java"), "#!/bin/sh\necho 'openjdk version \"1.8.0_402\"' >&2\n", { mode: 0o755 })
-    expect(await failure(findJava({ PATH: bin }))).toBe("JavaTooOld: Java 8 is too old: TLC needs Java 25 or newer")
+    expect(await failure(findJava({ PATH: bin }))).toBe("CannotStart: Java 8 is too old: TLC needs Java 25 or newer")
   })
 
   test("$TLA2TOOLS_JAR without TLC, or no file, is refused", async () => {

@@ -21,7 +21,7 @@ test.skipIf(!hasJava)("the class archive, a search and the evaluator opt out", a
   const script = `#!/bin/sh
 choice=none
 for arg; do case "$arg" in -Duser.home=*) choice=$(cat "\${arg#*=}/.tlaplus/esc.txt");; esac; done
-[ "$1" = -version ] || echo "$choice $*" >> "${log}"
+case "$*" in -version | *lockstep.Patcher*) ;; *) echo "$choice $*" >> "${log}";; esac
 exec "${findProgram(["java"])}" "$@"
 `
   writeFileSync(join(dir, "java"), script, { mode: 0o755 })
@@ -36,7 +36,8 @@ exec "${findProgram(["java"])}" "$@"
   }
   const starts = readFileSync(log, "utf8").trim().split("\n")
   expect(starts.filter((start) => !start.startsWith("NO_STATISTICS "))).toEqual([])
-  for (const mark of ["-XX:ArchiveClassesAtExit", "Mend tlc2.TLC", "Oracle"]) expect(starts.join()).toContain(mark)
+  for (const mark of ["-XX:ArchiveClassesAtExit", "lockstep.Main tlc2.TLC", "Oracle"])
+    expect(starts.join()).toContain(mark)
 })
 
 test.skipIf(!hasJava).for(["TLCServer", "TLCWorker"] as const)("the distributed %s opts out", async (name) => {

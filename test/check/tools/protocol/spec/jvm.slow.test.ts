@@ -76,7 +76,7 @@ describe.skipIf(!hasJava)("With Java", () => {
 
   test("a JVM that cannot start rejects the questions", async () => {
     await using spec = tla(endless, { java: ["-XX:NoSuchFlag"] })
-    await expect(spec.init()).rejects.toThrow(/^Endless.tla: Java ended unexpectedly \(1\): .*NoSuchFlag/)
+    await expect(spec.init()).rejects.toThrow(/^Java could not start TLC: .*NoSuchFlag/)
   })
 
   test("a program that forgets close still exits, and leaves nothing behind", async () => {

@@ -4,16 +4,12 @@ import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { EvaluationError, findTlc, refusal, tla } from "../../../../../check/tools/protocol/spec/index.ts"
-import { oracleClasses } from "../../../../../check/tools/protocol/spec/oracleClasses.ts"
 import { normal, numberOf, valueOf } from "../../../../../check/tools/protocol/values/index.ts"
-import { spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { runTlc } from "../../../../../check/tools/tlc/Tlc.ts"
-import { compileOracle } from "./compileOracle.ts"
 import { moduleWriter } from "./modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
-const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
 /** A breadth-first search, as TLC's: one state of each class, and none beyond a constraint. */
 const search = async (spec) => {
@@ -41,14 +37,6 @@ const opened = (file, options = {}) => {
   it.labels = async (options) => (await it.steps(options)).map(({ label }) => valueOf(label))
   return it
 }
-
-test.skipIf(!javac.startsWith("javac 25"))(
-  "the shipped classes are those of the sources (needs javac 25)",
-  async () => {
-    const shipped = Object.entries(oracleClasses).map(([name, text]) => [name, text.replaceAll("\n", "")])
-    expect(Object.fromEntries(shipped)).toEqual(await compileOracle())
-  }
-)
 
 describe.skipIf(!hasJava)("Steps (needs Java)", () => {
   const it = opened(write(

@@ -6,18 +6,13 @@ import { createServer } from "node:net"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { execFileSync, spawnSync } from "../../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../../check/tools/support/freePorts.ts"
-import { exportedSetClass } from "../../../../../check/tools/tlc/distributed/exportedSetClass.ts"
 import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
-import { pinnedJar } from "../../protocol/spec/jars.ts"
-import { classFile } from "../../../../../check/tools/tlc/distributed/classFile.ts"
 import { joinServer } from "../../../../../check/tools/tlc/distributed/Join.ts"
 import { serveTlc } from "../../../../../check/tools/tlc/distributed/Serve.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
-const root = join(import.meta.dirname, "../../../../..")
 const dir = temporaryDirectory()
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
@@ -33,18 +28,6 @@ const listeners = (port: number): ReadonlyArray<string> =>
         : []
     })
   )
-
-const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
-
-test.skipIf(!javac.startsWith("javac 25"))(
-  "the classes are those of their sources (needs the compiler that made them, javac 25)",
-  async () => {
-    const sources = ["ListenOn", "ExportedSet"].map((name) => join(root, `check/tools/tlc/distributed/${name}.java`))
-    execFileSync("javac", ["--release", "25", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
-    expect(readFileSync(join(dir, "ExportedSet.class")).equals(exportedSetClass)).toBe(true)
-    expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
-  }
-)
 
 test("a port in use is refused with a message that names the address", async () => {
   const server = createServer().listen(0, "127.0.0.1")
