@@ -30,17 +30,28 @@ InRange == hour < Hours`,
   "INIT Init NEXT Next CONSTANT Hours = 3 INVARIANT InRange"
 )
 
-const history = write(
-  "History",
+const level = write(
+  "Level",
   String.raw`
-EXTENDS Naturals, Sequences, TLCExt
 T == INSTANCE TLC
 VARIABLE x
 Init == x = 0
-Level == x' = T!TLCGet("level")
-Length == x' = Len(Trace)
-Next == Level \/ Length`
+Next == x' = T!TLCGet("level")`
 )
+
+const history = write(
+  "History",
+  String.raw`
+EXTENDS Sequences, TLCExt
+VARIABLE x
+Init == x = 0
+Next == x' = Len(Trace)`
+)
+
+const firstSteps = async (module: string) => {
+  await using spec = tla(module, { jar })
+  return await spec.next((await spec.init()).map(({ to }) => to))
+}
 
 const expectHolds = ({ notes, verdict }: Finding): void =>
   expect([verdict, notes!.at(-1)]).toEqual(["holds", expect.stringMatching(/^TLC (?!2.18 of 20 March 2023)/)])
@@ -74,10 +85,8 @@ describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)
   })
 
   test("the oracle refuses an expression that has a value only in TLC's own search", async () => {
-    await using spec = tla(history, { jar })
-    const states = (await spec.init()).map(({ to }) => to)
-    for (const action of ["Level", "Length"]) {
-      await expect(spec.next(states, { action })).rejects.toThrow("has a value only in TLC's own search")
-    }
+    await expect(firstSteps(level)).rejects.toThrow(`TLCGet("level") has a value only in TLC's own search`)
+    // TLCExt has no Trace since December 2026.
+    await expect(firstSteps(history)).rejects.toThrow(/Trace has a value only in TLC's own|Unknown operator: `Trace'/)
   })
 })
