@@ -1,10 +1,22 @@
 // Goal: every tool works with a current TLC, and names it. Method: a module that the pinned TLC refuses.
+// A current TLC also has stricter rules of precedence, so its parser reads the project's own modules.
+import { cpSync, globSync, writeFileSync } from "node:fs"
+import { basename, join } from "node:path"
 import { describe, expect, test } from "vitest"
+import { filesOf } from "../../../../check/models/compare/ExportModel.ts"
+import { layerOf } from "../../../../check/models/compare/Layer.ts"
+import { livenessModuleOf } from "../../../../check/models/compare/TlcModel.ts"
+import { livenessNames } from "../../../../check/models/raft/Liveness.ts"
+import { everyModel, raftModels } from "../../../../check/models/table/load.ts"
+import { tableModules, valueTables } from "../../../../check/runs/trace/TraceModule.ts"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { javaCommand, quickly } from "../../../../check/tools/tlc/javaOptions.ts"
 import { cover, equal, follow, skeleton, tla, tlc } from "../../../../entries/protocol.ts"
 import type { Finding } from "../../../../entries/protocol.ts"
 import { moduleWriter } from "../protocol/spec/modules.ts"
 import { currentJar as jar, pinnedJar } from "../protocol/spec/jars.ts"
 import { hasJava } from "../../../support/hasJava.ts"
+import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const { write } = moduleWriter()
 
@@ -53,6 +65,26 @@ const firstSteps = async (module: string) => {
   return await spec.next((await spec.init()).map(({ to }) => to))
 }
 
+const project = join(import.meta.dirname, "../../../..")
+
+/** Parses the modules in one JVM, which ends at the first error. `further` has the texts of other modules, by file. */
+function expectParsed(files: ReadonlyArray<string>, further: ReadonlyMap<string, string> = new Map()): void {
+  const cwd = temporaryDirectory()
+  for (const file of globSync("spec/**/*.tla", { cwd: project })) cpSync(join(project, file), join(cwd, basename(file)))
+  for (const [file, text] of further) writeFileSync(join(cwd, file), text)
+  const command = javaCommand(temporaryDirectory(), [
+    ...quickly,
+    "-cp",
+    jar!,
+    "tla2sany.SANY",
+    "-error-codes",
+    ...files
+  ])
+  const { status, stderr, stdout } = spawnSync(...command, { cwd, encoding: "utf8", maxBuffer: Infinity })
+  expect(status, stdout.slice(-2000) + stderr).toBe(0)
+  expect(stdout).toContain(`Semantic processing of module ${basename(files.at(-1)!, ".tla")}\n`)
+}
+
 const expectHolds = ({ notes, verdict }: Finding): void =>
   expect([verdict, notes!.at(-1)]).toEqual(["holds", expect.stringMatching(/^TLC (?!2.18 of 20 March 2023)/)])
 
@@ -88,5 +120,25 @@ describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)
     await expect(firstSteps(level)).rejects.toThrow(`TLCGet("level") has a value only in TLC's own search`)
     // TLCExt has no Trace since December 2026.
     await expect(firstSteps(history)).rejects.toThrow(/Trace has a value only in TLC's own|Unknown operator: `Trace'/)
+  })
+
+  test("parses every module of the specification, the proof, the examples and the benchmarks", () => {
+    // Trace.tla and Coverage.tla extend generated tables.
+    const rows = { ...valueTables().rows(), Lines: ["<<>>"], Traces: [], Modelled: [], Executed: [] }
+    const files = globSync("{spec,examples/protocols,bench/protocol}/**/*.tla", { cwd: project })
+    expectParsed(files.map((file) => join(project, file)), tableModules(rows, raftModels()[0]!.settings))
+  })
+
+  test("parses the modules of every model: for safety, for liveness, and as `tlc --save` writes them", () => {
+    const modules = everyModel().flatMap((spec) => {
+      const [saved] = filesOf(spec).values()
+      const hasLiveness = spec.layer === "raft" && spec.liveness !== undefined
+      return [layerOf(spec).module.tla, saved!, ...hasLiveness ? [livenessModuleOf(spec, livenessNames).tla] : []]
+        .map((text, k) => {
+          const name = `MC_${spec.name.replaceAll("-", "_")}_${k}`
+          return [`${name}.tla`, text.replace(/MODULE \w+/, `MODULE ${name}`)] as const
+        })
+    })
+    expectParsed(modules.map(([file]) => file), new Map(modules))
   })
 })
