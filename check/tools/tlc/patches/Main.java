@@ -1,6 +1,7 @@
 package lockstep;
 
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import tlc2.TLCGlobals;
 
@@ -13,7 +14,9 @@ public final class Main {
   public static void main(String[] args) throws Throwable {
     // version.ts reads this word.
     if (Boolean.getBoolean("mend.pinned")) TLCGlobals.versionOfTLC += " (mended)";
-    MethodHandles.lookup().unreflect(Class.forName(args[0]).getMethod("main", String[].class))
-      .invokeExact(Arrays.copyOfRange(args, 1, args.length));
+    Method main = Class.forName(args[0]).getMethod("main", String[].class);
+    // The class pcal.trans is not public.
+    main.setAccessible(true);
+    MethodHandles.lookup().unreflect(main).invokeExact(Arrays.copyOfRange(args, 1, args.length));
   }
 }
