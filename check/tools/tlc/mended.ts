@@ -15,8 +15,10 @@ import { withoutStatistics } from "./withoutStatistics.ts"
 
 const checker = [
   "tlc2/value/impl/ValuePatches",
+  "tlc2/tool/impl/EvaluatorPatches",
+  "tlc2/tool/impl/ConfigPatches",
   "tlc2/tool/liveness/LivenessPatches",
-  "tlc2/tool/ProgressPatches"
+  "tlc2/tool/RunPatches"
 ]
 
 /** A jar is refused only for a program whose patches do not fit it. */

@@ -4,6 +4,8 @@ import lockstep.Patch;
 import tlc2.output.EC;
 import tlc2.tool.ITool;
 import tlc2.tool.TLCState;
+import tlc2.value.IFcnLambdaValue;
+import tlc2.value.impl.FcnLambdaValue;
 import util.Assert;
 
 /** Patches for the faults in TLC's check of temporal formulas. */
@@ -39,4 +41,20 @@ public final class LivenessPatches {
   }
 
   private static native boolean faulty$isConsistent(TBGraphNode node, TLCState state, ITool tool);
+
+  /** The tableau ignores a negation in front of [] or <>, so every negation must first move to a predicate. */
+  @Patch(fault = "1443", in = "Liveness.processLiveness", use = "simplify", pinnedOnly = true)
+  public static LiveExprNode inPositiveForm(LiveExprNode formula) {
+    return formula.pushNeg(false).simplify();
+  }
+
+  /** A lookup enlarges a full table, and the scan of a component then misses the states that have moved. */
+  @Patch(fault = "1523", in = "TableauNodePtrTable.getLoc", use = "grow", pinnedOnly = true)
+  public static void keepSize(TableauNodePtrTable table) {}
+
+  /** TLC takes the body of a function for f[k], unless the function is enumerated. The body lacks the EXCEPT clauses. */
+  @Patch(fault = "1515", in = "Liveness.astToLiveAppl", use = "hasRcd", pinnedOnly = true)
+  public static boolean mustApply(IFcnLambdaValue function) {
+    return function.hasRcd() || ((FcnLambdaValue) function).excepts != null;
+  }
 }

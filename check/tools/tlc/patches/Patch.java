@@ -8,7 +8,7 @@ package lockstep;
  * it replaces, a patch declares `private static native faulty$METHOD` with its own signature.
  */
 public @interface Patch {
-  /** The issues or commits of tlaplus/tlaplus, as the table "Known faults" in docs/check/tlc.md names them. */
+  /** The issues or commits of tlaplus/tlaplus, as the table "Known faults" in docs/check/tlc.md names them, if any. */
   String[] fault();
 
   /** The patch takes the place of these methods. */
@@ -17,7 +17,10 @@ public @interface Patch {
   /** The patch becomes these methods, which TLC's classes lack. */
   String[] adds() default {};
 
-  /** Within these methods, the patch takes the place of each call or read of `use`, and gets the same operands. */
+  /**
+   * Within these methods, the patch takes the place of each call or read of `use`, and gets the same operands. If it has
+   * further parameters, they get the object and the first parameters of the enclosing method.
+   */
   String[] in() default {};
 
   /** The name of a method or a field. */

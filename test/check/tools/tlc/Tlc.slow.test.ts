@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findJar, findJava, mirrorOfCentral } from "../../../../check/tools/tlc/Jar.ts"
-import { sharedClasses } from "../../../../check/tools/tlc/SharedClasses.ts"
+import { mended } from "../../../../check/tools/tlc/mended.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
 import type { TlcRun } from "../../../../check/tools/tlc/Tlc.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
@@ -147,8 +147,9 @@ NextBoom == \\E i \\in {"b"} : Boom(i)
   const tlc = (run: Partial<TlcRun>) => runTlc({ jar, dir, module: "Counter", config: "Ok.cfg", workers: 1, brief: true, ...run })
 
   test.skipIf(!java || version.success < 13)("Java reads TLC's classes from an archive of its own", async () => {
-    const [archive, ...quiet] = await run(sharedClasses(jar))
-    const loaded = (jar: string) => spawnSync("java", [archive!, ...quiet, "-Xlog:class+load", "-cp", jar, "tlc2.TLC"], { encoding: "utf8" }).stdout
+    const args = await mended({ jar, program: "checker", directory: fresh("archive"), main: "tlc2.TLC" })
+    const loaded = (other: string) =>
+      spawnSync("java", args.flatMap((arg) => arg === "-cp" ? ["-Xlog:class+load", arg] : arg.replace(jar, other)), { encoding: "utf8" }).stdout
     expect(loaded(jar)).toMatch(/^.* tlc2\.TLC source: shared objects file \(top\)$/m)
     // One that is of no use is no obstacle.
     const copy = join(folder, "copy.jar")

@@ -231,10 +231,19 @@ OnlyN == n`,
     `INIT Init NEXT Next CONSTANT Typed = t_1 INVARIANT Usable ${more}`
   )
 
+/** Without the patches of a local run, a worker finds no two subsets of {}. */
+const subsets = () =>
+  write(
+    "Subsets",
+    "\nVARIABLE n\nInit == n = 0\nNext == n' = 0 \\/ \\E a, b \\in SUBSET {} : n' = 1\nSafe == n = 0",
+    "INIT Init NEXT Next INVARIANT Safe"
+  )
+
 describe.skipIf(!hasJava)("Distributed TLC (needs Java)", () => {
   const [HOLDS, VIOLATED, BAD_INPUT, UNDECIDED, CRASHED] = [0, 1, 2, 3, 4]
 
   test.for([
+    ["a fault of the evaluator", VIOLATED, subsets, oneWorker()],
     ["typed model values", VIOLATED, () => lock("INVARIANT Mutex"), oneWorker()],
     ["typed model values under symmetry", HOLDS, () => lock("INVARIANT Known SYMMETRY Clients"), oneWorker()],
     ["a worker that runs out of memory", HOLDS, wide, oneWorker("-Xmx64m")],
@@ -305,7 +314,7 @@ Safe == x < 2102`,
   })
 
   test.skipIf(spawnSync("jar", ["--version"]).status !== 0)(
-    "names a patch that does not fit the jar (needs a JDK)",
+    "refuses a jar that a patch does not fit (needs a JDK)",
     async () => {
       const [cwd, file] = [temporaryDirectory(), "tlc2/tool/distributed/TLCServerThread"]
       copyFileSync(await pinnedJar(), join(cwd, "other.jar"))
@@ -315,9 +324,13 @@ Safe == x < 2102`,
         writeFileSync(path, readFileSync(path, "latin1").replaceAll("RemoteWorkerLost", "RemoteWorkerGone"), "latin1")
       }
       execFileSync("jar", ["uf", "other.jar", ...classes], { cwd })
-      const server = await serve(count(10), "", { TLA2TOOLS_JAR: join(cwd, "other.jar") })
-      const named = { status: HOLDS, text: expect.stringContaining("patch of TLCServerThread does not fit") }
-      expect(await Promise.all([server.join().ended, server.ended])).toMatchObject([named, named])
+      const env = { TLA2TOOLS_JAR: join(cwd, "other.jar") }
+      const address = `${HOST}:${(await freePorts(1))[0]}`
+      expect(await start([count(10), "--distributed", "--listen", address], "", env).ended).toMatchObject({
+        status: CRASHED,
+        text: expect.stringMatching(/other.jar does not fit: .* TLCServerThread.handleRemoteWorkerLost/)
+      })
+      expect(await start([count(10)], "", env).ended).toMatchObject({ status: HOLDS })
     }
   )
 

@@ -1,10 +1,10 @@
-// Goal: the faults of TLC that Mend.java patches change no verdict.
+// Goal: the faults of TLC that Lockstep patches change no verdict.
 // Method: a false invariant that each of the faults makes true. Every way to start TLC checks it.
 import { describe, expect, test } from "vitest"
-import { tla, tlc } from "../../../../entries/protocol.ts"
-import { moduleWriter } from "../protocol/spec/modules.ts"
-import { currentJar, pinnedJar } from "../protocol/spec/jars.ts"
-import { hasJava } from "../../../support/hasJava.ts"
+import { tla, tlc } from "../../../../../entries/protocol.ts"
+import { moduleWriter } from "../../protocol/spec/modules.ts"
+import { currentJar, pinnedJar } from "../../protocol/spec/jars.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { write } = moduleWriter()
 
@@ -40,13 +40,13 @@ describe.skipIf(!hasJava)("The pinned TLC (needs Java)", () => {
   test.each([false, true])("the oracle finds the violation (resident: %s)", async (resident) => {
     await using spec = tla(module, { jar: await pinnedJar(), resident })
     expect(await spec.init({ properties: true })).toMatchObject([{ violates: "Wrong" }])
-    expect((await spec.describe()).versionNote).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\) has known faults/)
+    expect((await spec.describe()).versionNote).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\), with patches/)
   })
 
   test.each([false, true])("tlc finds the violation, and names the version (brief: %s)", async (brief) => {
     const { notes, property, verdict } = await tlc(module, { jar: await pinnedJar(), brief })
     expect([verdict, property]).toEqual(["violated", "Wrong"])
-    expect(notes!.at(-1)).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\) has known faults/)
+    expect(notes!.at(-1)).toMatch(/^TLC 2.18 of 20 March 2023 \(pinned\), with patches/)
   })
 })
 
