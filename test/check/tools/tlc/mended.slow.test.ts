@@ -92,7 +92,7 @@ describe.skipIf(!hasJava).each(["an empty", "a filled"])("With %s cache (needs J
     ["tlc", "one-server"],
     ["equal", "one-server"],
     ["validate", "traces/crash.ndjson"],
-    ["twin", module, "--out", join(temporaryDirectory(), "twin.ts")]
+    ["twin", module, join(temporaryDirectory(), "twin.ts")]
   ]
   let it
   beforeAll(async () => {
