@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join, resolve } from "node:path"
 import { setImmediate } from "node:timers/promises"
+import { failedStart } from "../../tlc/javaVersion.ts"
 import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
 import { explained, faultAdvice } from "./causes.ts"
@@ -112,11 +113,14 @@ export class Session {
     const { refusedStatus, startJvm } = await import("./jvm.ts")
     const start = resident ? (await import("./residentJvm.ts")).residentJvm : startJvm
     const { signal } = this.stop
+    let hasReplied = false
     const onOutput = (bytes: Uint8Array): void => {
       try {
         if (!signal.aborted) this.replies.push(bytes)
+        hasReplied = true
       } catch (error) {
-        this.end(error)
+        if (hasReplied) this.end(error)
+        else failedStart(Buffer.from(bytes).toString()).catch((reason: unknown) => this.end(reason))
       }
     }
     this.readable = await translated(this.readable, directory, { jar: () => jarOf(jar, signal), signal })

@@ -36,10 +36,11 @@ public final class DistributedPatches {
     return function.toFcnRcd();
   }
 
-  /** SubsetValue may have a field that Java cannot serialize. */
+  /** SubsetValue may have a field that Java cannot serialize. The server needs the enumeration to write the value to disk. */
   @Patch(fault = {}, adds = VALUES + "SubsetValue.writeReplace")
   public static Object sent(SubsetValue subsets) {
-    return new Subsets(subsets.set);
+    SetEnumValue enumeration = Fields.get(SubsetValue.class, "pset", subsets);
+    return enumeration == null || enumeration == SetEnumValue.DummyEnum ? new Subsets(subsets.set) : enumeration;
   }
 
   private record Subsets(Value set) implements Serializable {

@@ -74,6 +74,7 @@ describe.skipIf(!hasJava)("The patched classes (needs Java)", () => {
       var set = (tlc2.tool.fp.DiskFPSet) tlc2.tool.fp.FPSetFactory.getFPSet(configuration).init(1, ".", "set");
       set.finalize();
       IO.print(lockstep.Fields.<Integer>get(tlc2.util.BufferedRandomAccessFile.class, "numAvailBuffs", null));
+      System.exit(0);
     }`
       writeFileSync(join(directory, "Pool.java"), source)
       const args = await mended({ jar: await pinnedJar(), program: "checker", directory, main: "tlc2.TLC" })

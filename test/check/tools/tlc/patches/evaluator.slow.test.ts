@@ -161,10 +161,10 @@ Inv == n < 50`,
     [
       "1445: workers share a register",
       r`EXTENDS Integers, TLC
-VARIABLES id, k
-Init == id \in 1..8 /\ k = 1 /\ TLCSet(1, ${unsorted})
-Next == id > 0 /\ id' = -id /\ k' \in 1..500
-Inv == id < 0 => \E e \in TLCGet(1) : e = k`,
+VARIABLES id, n
+Init == id \in 1..8 /\ n = 1 /\ TLCSet(1, ${unsorted})
+Next == id > 0 /\ id' = -id /\ n' \in 1..500
+Inv == id < 0 => \E e \in TLCGet(1) : e = n`,
       safe,
       "holds"
     ]
