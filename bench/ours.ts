@@ -5,7 +5,7 @@
 import { blocksOf } from "../check/tools/linearizability/files/blocks.ts"
 import { checkLinearizable } from "../entries/linearizability.ts"
 import { readHistories } from "../check/tools/linearizability/files/read.ts"
-import { Threads } from "../check/tools/linearizability/testing/libraryChecks.ts"
+import { Threads } from "../check/tools/linearizability/check/parallel.ts"
 import { serve } from "./serve.ts"
 import type { Check } from "./serve.ts"
 

@@ -21,7 +21,8 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "src/replica": { rooms: [...pure, "src/wire", "src/client", "src/shell"], packages: true },
   "src/node.ts": { rooms: [], packages: true },
   "check/tools/pages": { rooms: [], packages: true },
-  "check/tools/linearizability": { rooms: ["check/tools/pages"], packages: true },
+  // The rule for output files has no imports of its own.
+  "check/tools/linearizability": { rooms: ["check/tools/pages", "src/shell/storage/whyNotReplaceable.ts"], packages: true },
   "check/tools/transactions": { rooms: ["check/tools/linearizability", "check/tools/pages"], packages: false },
   "check/tools": { rooms: ["src", ...tools], packages: true },
   "check/models": { rooms: ["src", ...tools], packages: true },

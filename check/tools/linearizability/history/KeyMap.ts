@@ -6,28 +6,28 @@ import { isObject, isRecord } from "./keyOrder.ts"
 /** Compares arrays, plain objects, bytes and objects with `toJSON` by their content, and other keys as a `Map` does. */
 export class KeyMap<Value> {
   readonly #values = new Map<unknown, Value>()
-  /** For each content, the first key that had it. */
-  readonly #firstKeys = new Map<string, object>()
+  /** For each content, an object that stands for it. The key itself cannot, because its owner may change it. */
+  readonly #tokens = new Map<string, object>()
   /** A number for each part of a key that has no parts of its own. */
   readonly #atoms = new Map<unknown, number>()
 
   get(key: unknown): Value | undefined {
-    return this.#values.get(this.#firstEqual(key))
+    return this.#values.get(this.#tokenOf(key))
   }
 
   set(key: unknown, value: Value): void {
-    this.#values.set(this.#firstEqual(key), value)
+    this.#values.set(this.#tokenOf(key), value)
   }
 
   values(): Iterable<Value> {
     return this.#values.values()
   }
 
-  #firstEqual(key: unknown): unknown {
+  #tokenOf(key: unknown): unknown {
     if (!isObject(key)) return key
     const content = this.#contentOf(key)
-    if (!this.#firstKeys.has(content)) this.#firstKeys.set(content, key)
-    return this.#firstKeys.get(content)
+    if (!this.#tokens.has(content)) this.#tokens.set(content, {})
+    return this.#tokens.get(content)
   }
 
   #contentOf(part: unknown): string {

@@ -1,7 +1,7 @@
 // The operations that a test called and never checked, such as a read whose every call has thrown.
 import { checkLinearizable } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
-import { isAnswered } from "../history/History.ts"
+import { Replies } from "../check/Replies.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { operationsOf } from "./RecordedHistory.ts"
@@ -16,14 +16,12 @@ export const untestedIn = (
   options: CheckOptions,
   deadline: number
 ): ReadonlyArray<string> => {
-  const returned = new Set(history.ops.filter((_, row) => isAnswered(history, row)))
   const isNeeded = (name: string): boolean => {
     const others = operationsOf(history).filter(({ op }) => op !== name)
     const timeoutMs = deadline - performance.now()
     return checkLinearizable(others, model, { ...options, explanations: false, timeoutMs }).verdict === "illegal"
   }
-  const silent = [...new Set(history.ops).difference(returned)].map((op) => history.opNames[op]!)
-  return silent.filter((name) => !isNeeded(name))
+  return [...Replies.of(history).unanswered.keys()].filter((name) => !isNeeded(name))
 }
 
 export const untestedReason = (names: ReadonlyArray<string>): string =>

@@ -1,12 +1,13 @@
 // Checks that events are in the order of their times.
 import type { Json } from "../../history/Texts.ts"
+import { isFinerThanMillisecond, timeOf } from "../../history/timeOf.ts"
 import type { Event } from "./events.ts"
 
-/** A number, its digits, or a date as in ISO 8601, also tagged `#inst`; otherwise NaN. */
-const timeOf = (time: Json): number => {
+/** A date may be tagged `#inst`. The order of events needs no microseconds. */
+const timeIn = (time: Json): number => {
   if (typeof time === "number") return time
-  if (typeof time === "string") return /^\d{4}-\d\d-\d\d/.test(time) ? Date.parse(time) : Number(time)
-  return typeof time === "object" && time !== null && "#inst" in time ? timeOf(time["#inst"]!) : NaN
+  if (typeof time === "string") return isFinerThanMillisecond(time) ? Date.parse(time) : Number(timeOf(time))
+  return typeof time === "object" && time !== null && "#inst" in time ? timeIn(time["#inst"]!) : NaN
 }
 
 export class TimeOrder {
@@ -20,7 +21,7 @@ export class TimeOrder {
 
   add({ index = null, time: written = null }: Event, line: number): void {
     if (written === null) return
-    const time = timeOf(written)
+    const time = timeIn(written)
     if (Number.isNaN(time)) {
       this.#unreadable ??= line
       return

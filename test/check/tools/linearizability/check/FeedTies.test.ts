@@ -77,3 +77,9 @@ test("busy clients of a correct store pass, and a late stale read is noticed", (
   const last = [put(0, 9000, 9001), put(0, 9002, 9003, "b"), get(0, 9003, 9004, "a")]
   expect(resultOf([...operations, ...last])).toMatchObject({ verdict: "unknown", keys: [{ verdict: "ok" }] })
 })
+
+test.for([null, undefined])("a timeout whose return is %s leaves its client's later calls in sequence", (end) => {
+  const verdictOn = (read) =>
+    resultOf([{ ...put(1, 0, end), key: "y" }, put(1, 1, 2, "a"), put(1, 2, 3, "b"), get(1, 3, 4, read)]).verdict
+  expect([verdictOn("a"), verdictOn("b")]).toEqual(["unknown", "ok"])
+})

@@ -16,7 +16,6 @@ import {
   Undecided,
   verifyFiles
 } from "../../../../../entries/linearizability.ts"
-import { Threads } from "../../../../../check/tools/linearizability/testing/libraryChecks.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const put = (client, value, call, end) => ({ client, op: "put", key: "k", value, output: null, call, return: end })
@@ -47,7 +46,6 @@ const entries = {
   "checkLinearizable": (history) => checkLinearizable(history, kv),
   "checkLinearizable with a custom model": (history) => checkLinearizable(history, mine),
   "checkBoundedStaleness": (history) => checkBoundedStaleness(history, kv, 100),
-  "Threads": (history) => new Threads(1).check(history, kv),
   "verify": (history) => verify(history),
   "verify --stale-bound": (history) => verify(history, { staleBound: 100 })
 }

@@ -138,8 +138,13 @@ test.for([async ({ key }) => key, (x) => x])(
   }
 )
 
-test("online, one object stays one key although a field changes", () => {
-  const [account, checker] = [{ id: 1, calls: 0 }, new OnlineChecker(register, { timeoutMs: Infinity })]
+test("online, an instance stays one key although a field changes", () => {
+  const [account, checker] = [
+    new (class {
+      calls = 0
+    })(),
+    new OnlineChecker(register, { timeoutMs: Infinity })
+  ]
   checker.complete(checker.invoke({ client: 1, op: "write", key: account, value: 1 }, 0), 1, null)
   account.calls++
   checker.complete(checker.invoke({ client: 1, op: "read", key: account, value: null }, 2), 3, null)

@@ -190,9 +190,10 @@ describe("a correct model is accepted", () => {
 
 test("a model that allows every output makes an order undecided", () => {
   const found = { promise: "linearizability", verdict: "ok", keys: 1, bad: [], undecided: [] } as const
-  expect(reportOn(History.of(wrong), own((state, x) => (x.op === "write" ? x.value : state)), found)).toMatchObject({
+  const reportFor = (model) => reportOn(found, { entrance: "verify", history: History.of(wrong), model }).report
+  expect(reportFor(own((state, x) => (x.op === "write" ? x.value : state)))).toMatchObject({
     verdict: "unknown",
     nothing: "model mine allows whatever is answered: does its step look at the output?"
   })
-  expect(reportOn(History.of(wrong), own(step), found)).toEqual(found)
+  expect(reportFor(own(step))).toEqual(found)
 })

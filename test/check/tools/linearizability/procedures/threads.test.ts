@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest"
-import { Threads } from "../../../../../check/tools/linearizability/testing/libraryChecks.ts"
+import { Threads } from "../../../../../check/tools/linearizability/check/parallel.ts"
 import { model, steps } from "./countedModel.ts"
 
 test("two threads each do half of the work on two keys, for a model from a module", async () => {

@@ -34,7 +34,9 @@ describe("the function output", () => {
     async ([output, type]) => {
       for (const verdict of Object.values(await recorded({ lost: "b", output }))) {
         expect(verdict).toThrow(expect.objectContaining({
-          message: expect.stringContaining("the function output of get threw"),
+          message: expect.stringMatching(
+            /the function output of get threw.*503, check its status in the call itself, and throw there/
+          ),
           cause: expect.any(type)
         }))
       }

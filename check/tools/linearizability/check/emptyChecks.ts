@@ -1,10 +1,11 @@
-// Histories that any object would pass, and the reasons why `verify` does not call them `ok`.
+// Histories that any object would pass, each with its reason. doubts.ts says where each reason applies.
 import { FAILED, isAnswered } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { NO_UPDATE } from "../history/outcomes.ts"
 import { withoutBorrowed } from "../models/derivedModels.ts"
 import { allowsEverything } from "../models/validateModel.ts"
+import type { Replies } from "./Replies.ts"
 
 // As an import it takes longer to load.
 const { isDeepStrictEqual } = process.getBuiltinModule("node:util")
@@ -16,7 +17,7 @@ const none = (what: string, { returns }: History): string =>
   `no ${what} ${returns.includes(FAILED) ? "succeeded" : "was answered"}, so there is nothing to check`
 
 /** The reason, if no operation has a result. `nilReads` reads have none because nil may mean anything. */
-export const withoutResults = (
+export const noResults = (
   history: History,
   nilReads: number,
   passedOver: ReadonlyArray<string>
@@ -27,32 +28,38 @@ export const withoutResults = (
   return `${nilReads > 0 ? ONLY_NIL : none("operation", history)}${others}`
 }
 
-/** The reason, if a legal history shows nothing about its object. */
-export const withoutEvidence = (
-  history: History,
-  model: Model,
-  nilReads: number,
-  isOwnModel: boolean
-): string | undefined => {
-  if (!isOwnModel && !hasObservation(history)) return nilReads > 0 ? ONLY_NIL : none("read", history)
-  if (allowsEverything(history, model))
-    return `model ${model.name} allows whatever is answered: does its step look at the output?`
-  if (isUntouched(history, withoutBorrowed(model), isOwnModel)) return NO_UPDATE
-  const silent = isOwnModel ? silentOperation(history) : undefined
-  return silent === undefined ? undefined : none(silent, history)
+/** A short generated program can lose all its replies by chance, so fewer calls without a reply are no reason for doubt. */
+const SILENT_CALLS = 10
+
+/** The reason, if many calls belong to operations that never got a reply, and no other reply has a value. */
+export const silence = (replies: Replies): string | undefined => {
+  if (replies.hasValue) return undefined
+  const { unanswered } = replies
+  if (unanswered.values().reduce((sum, calls) => sum + calls, 0) < SILENT_CALLS) return undefined
+  return `no ${
+    [...unanswered.keys()].join(" or ")
+  } was answered, and no reply has a value, so there is nothing to check`
 }
 
-/** A custom model does not say which operations are reads. If no answer has a value, one that never succeeded may be. */
-const silentOperation = (history: History): string | undefined => {
-  const answered = new Set<number>()
-  for (let row = 0; row < history.length; row++) {
-    if (!isAnswered(history, row)) continue
-    if (history.outputs[row] !== 0) return undefined
-    answered.add(history.ops[row]!)
-  }
-  const silent = history.ops.find((op) => !answered.has(op))
-  return silent === undefined ? undefined : history.opNames[silent]
+/** For a built-in model. */
+export const noRead = (history: History, nilReads: number): string | undefined =>
+  hasObservation(history) ? undefined : nilReads > 0 ? ONLY_NIL : none("read", history)
+
+/** A custom model does not say which operations are reads. If no reply has a value, one without any reply may be. */
+export const noValue = (history: History, replies: Replies): string | undefined => {
+  const [op] = replies.hasValue ? [] : replies.unanswered.keys()
+  return op === undefined ? undefined : none(op, history)
 }
+
+export const allowsAll = (history: History, model: Model): string | undefined =>
+  allowsEverything(history, model)
+    ? `model ${model.name} allows whatever is answered: does its step look at the output?`
+    : undefined
+
+export const noUpdate = (history: History, model: Model, isOwnModel: boolean): string | undefined =>
+  isUntouched(history, withoutBorrowed(model), isOwnModel) ? NO_UPDATE : undefined
+
+export const isAllAnswered = (history: History): boolean => history.returns.every((_, row) => isAnswered(history, row))
 
 /**
  * Does any answer depend on the object's state? Updates that answer nothing fit every order. In a history without
