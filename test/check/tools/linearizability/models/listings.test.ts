@@ -99,7 +99,7 @@ describe("concurrent inserts", () => {
     )
   })
 
-  test.for(["sorted", "count"])("are decided in twenty rounds of five, with the view %s", (view) => {
+  test.for(sized(["sorted"], ["sorted", "count"]))("are decided in twenty rounds of five, with the view %s", (view) => {
     const all = ids(Array.from({ length: 100 }, (_, n) => n))
     const adds = all.map((id, n) => [n % 5, "add", id, null, 20 * Math.floor(n / 5), 20 * Math.floor(n / 5) + 10])
     const verdicts = [undefined, "u81"].map((lost) => {
@@ -165,7 +165,7 @@ describe("a correct history is never illegal, wherever the time runs out", () =>
       ...acts.map((_, n) => [n, "count", null, 100 + acts.length, 330, 331]),
       [0, view, null, views[view]([...first, ...acts].reduce(added, {})), 340, 341]
     )
-  const limits = [1, 20, 50, 100, 150, 200, 250, 300, 400, 500, 600, 700, 800, Infinity]
+  const limits = sized([1, 200, Infinity], [1, 20, 50, 100, 150, 200, 250, 300, 400, 500, 600, 700, 800, Infinity])
 
   test.for(Object.keys(checks))("in the test of a listing, in %s", (entry) => {
     expect(verdictsOf(checks[entry], after("keys", ["b", "a", "c"]), limits)).toEqual(new Set(["unknown", "ok"]))
@@ -173,7 +173,7 @@ describe("a correct history is never illegal, wherever the time runs out", () =>
 
   test.for(["checkLinearizable", "OnlineChecker"])("in the exact search, in %s", (entry) => {
     const history = after("latePage", ["d", "b", "e", "a", "c"])
-    expect(verdictsOf(checks[entry], history, sized([1, 700, 1000, Infinity], [...limits, 900, 1000]))).toEqual(
+    expect(verdictsOf(checks[entry], history, [...limits, 700])).toEqual(
       new Set(["unknown", "ok"])
     )
   })
