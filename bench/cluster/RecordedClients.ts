@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { makeClerk } from "../../src/client/Clerk.ts"
 import { layer } from "../../src/client/RemoteServers.ts"
-import { checkLinearizable } from "../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../check/tools/linearizability/check/check.ts"
 import { History } from "../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../check/tools/linearizability/history/History.ts"
 import { kv } from "../../check/tools/linearizability/models/kv.ts"
@@ -85,6 +85,6 @@ export class RecordedClients {
   /** Of all: how many operations, and whether they are linearizable. */
   judge(): { readonly operations: number; readonly verdict: string } {
     const history = History.of(this.#history)
-    return { operations: history.length, verdict: checkLinearizable(history, kv, { explanations: false }).verdict }
+    return { operations: history.length, verdict: decideLinearizability(history, kv, { explanations: false }).verdict }
   }
 }

@@ -4,7 +4,7 @@ import type { RaftMoment } from "../../../check/models/scenarios/runner/Stepper.
 import { scheduleOf } from "../../../check/playground/page/cluster/schedule.ts"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.ts"
-import { checkLinearizable } from "../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../check/tools/linearizability/check/check.ts"
 import { kv } from "../../../check/tools/linearizability/models/kv.ts"
 import { playgroundData } from "../../support/Playground.ts"
 
@@ -50,6 +50,6 @@ describe("the lesson on mistakes", () => {
   ])("%s reads %s, and its history is %s", (id, value, verdict) => {
     const { end, engine } = run(id)
     expect(end.reads.map((read) => read.value)).toEqual([value])
-    expect(checkLinearizable(engine.historyOf(end), kv).verdict).toBe(verdict)
+    expect(decideLinearizability(engine.historyOf(end), kv).verdict).toBe(verdict)
   })
 })

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
-import { checkLinearizable } from "../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../check/tools/linearizability/history/History.ts"
 import { kv } from "../../../check/tools/linearizability/models/kv.ts"
 import { temporaryDirectory } from "../../support/temporary.ts"
@@ -55,7 +55,7 @@ const run = (name: WorkloadName, transactBy: (clerk: Clerk) => ReturnType<typeof
   const file = join(newFolder(), "transactions.jsonl")
   const judged = transactors.judge(file)
   expect(readFileSync(file, "utf8").trim().split("\n")).toHaveLength(transactors.events.length)
-  const { verdict } = checkLinearizable(History.of(transactors.history), kv)
+  const { verdict } = decideLinearizability(History.of(transactors.history), kv)
   return { isRead, judged, linearizable: verdict, answered: transactors.answered, complaints: transactors.complaints }
 }
 

@@ -1,5 +1,5 @@
 /** What the linearizability checker says about the clients' history. */
-import { checkLinearizable } from "../../../tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../tools/linearizability/check/check.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import type { Verdict } from "../../../tools/linearizability/history/Result.ts"
 import { kv } from "../../../tools/linearizability/models/kv.ts"
@@ -22,7 +22,7 @@ export const verdictLabels: Readonly<Record<Verdict, string>> = {
 const TIMEOUT_MS = 500
 
 export const judge = (history: ReadonlyArray<Operation>): Judgement => {
-  const { keys, verdict } = checkLinearizable(history, kv, { timeoutMs: TIMEOUT_MS })
+  const { keys, verdict } = decideLinearizability(history, kv, { timeoutMs: TIMEOUT_MS })
   const explanation = keys.find((key) => key.verdict === "illegal")?.explanation
   const orders = verdict === "ok" ? keys.map((key) => key.verdict === "ok" ? [...key.witness] : []) : []
   return { verdict, core: explanation?.core ?? [], orders }

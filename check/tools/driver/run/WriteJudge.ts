@@ -1,5 +1,5 @@
 /** Judges a run as its clients see it: acknowledged writes stay, and the history is linearizable. */
-import { checkLinearizable } from "../../linearizability/check/check.ts"
+import { decideLinearizability } from "../../linearizability/check/check.ts"
 import type { Operation } from "../../linearizability/history/History.ts"
 import { kvEmpty } from "../../linearizability/models/kv.ts"
 import { AdapterError } from "../adapter/Adapter.ts"
@@ -89,7 +89,7 @@ export class WriteJudge {
   /** Judges the history after the last step, which `server` has taken. */
   finish(server: ServerId, step: number): void {
     const history = this.history(step + 1)
-    const { verdict } = checkLinearizable(history, kvEmpty, { explanations: false, timeoutMs: Infinity })
+    const { verdict } = decideLinearizability(history, kvEmpty, { explanations: false, timeoutMs: Infinity })
     if (verdict === "unknown") throw new RangeError("the history of the run is too large to check")
     if (verdict === "ok") return
     const values = String(history.at(-1)!.output).split(";").slice(0, -1).join(", ") || "none"

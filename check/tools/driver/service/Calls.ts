@@ -1,6 +1,6 @@
 /** The clients' calls, and the rules for what a client sends and returns. */
 import { isDeepStrictEqual } from "node:util"
-import { checkLinearizable } from "../../linearizability/check/check.ts"
+import { decideLinearizability } from "../../linearizability/check/check.ts"
 import type { Model } from "../../linearizability/history/Model.ts"
 import type { CheckResult } from "../../linearizability/history/Result.ts"
 import type { Breach } from "./Fault.ts"
@@ -101,6 +101,6 @@ export class Calls {
       return: end?.at ?? null,
       output: typeof end?.value === "string" ? end.value : null
     }))
-    return checkLinearizable(history, model, { explanations })
+    return decideLinearizability(history, model, { explanations })
   }
 }

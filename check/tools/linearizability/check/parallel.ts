@@ -54,7 +54,7 @@ export class Threads {
   }
 
   /**
-   * As `checkLinearizable`. A model that is neither built in nor comes with its module is checked by this thread alone.
+   * As `decideLinearizability`. A model that is neither built in nor comes with its module is checked by this thread alone.
    * Explanations are this thread's affair, too.
    */
   async check(history: History | ReadonlyArray<Operation>, model: Model, options: ParallelOptions = {}): Promise<CheckResult> {

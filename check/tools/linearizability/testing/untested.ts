@@ -1,5 +1,5 @@
 // The operations that a test called and never checked, such as a read whose every call has thrown.
-import { checkLinearizable } from "../check/check.ts"
+import { decideLinearizability } from "../check/check.ts"
 import type { CheckOptions } from "../check/check.ts"
 import { Replies } from "../check/Replies.ts"
 import type { History } from "../history/History.ts"
@@ -19,7 +19,7 @@ export const untestedIn = (
   const isNeeded = (name: string): boolean => {
     const others = operationsOf(history).filter(({ op }) => op !== name)
     const timeoutMs = deadline - performance.now()
-    return checkLinearizable(others, model, { ...options, explanations: false, timeoutMs }).verdict === "illegal"
+    return decideLinearizability(others, model, { ...options, explanations: false, timeoutMs }).verdict === "illegal"
   }
   return [...Replies.of(history).unanswered.keys()].filter((name) => !isNeeded(name))
 }

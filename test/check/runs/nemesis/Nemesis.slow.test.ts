@@ -11,7 +11,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { addressOf } from "../../../../src/wire/Address.ts"
 import { makeClerk } from "../../../../src/client/Clerk.ts"
 import { layer as layerRemote } from "../../../../src/client/RemoteServers.ts"
-import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
@@ -64,7 +64,7 @@ describe("a leader that is killed while its clients write, and another that is c
   const operations = () => Array.from({ length: run.history.length }, (_, i) => run.history.operation(i))
   const withHistory = (all: ReadonlyArray<Operation>): Partial<NemesisRun> => {
     const history = History.of(all)
-    return { history, linearizable: checkLinearizable(history, kv, { explanations: false }) }
+    return { history, linearizable: decideLinearizability(history, kv, { explanations: false }) }
   }
 
   test("are felt, and nothing that was acknowledged is lost", () => {

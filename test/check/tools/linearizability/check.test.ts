@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
-import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { refute } from "./refute.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
@@ -23,7 +23,7 @@ const op = (name: string, value: Json, times: readonly [number, number | null], 
   ...more
 })
 
-const verdict = (history: ReadonlyArray<Operation>, model: Model = register) => checkLinearizable(history, model).verdict
+const verdict = (history: ReadonlyArray<Operation>, model: Model = register) => decideLinearizability(history, model).verdict
 
 /** By trying all orders. */
 const linearizable = (history: ReadonlyArray<Operation>, model: Model): boolean =>
@@ -31,7 +31,7 @@ const linearizable = (history: ReadonlyArray<Operation>, model: Model): boolean 
 
 describe("one key", () => {
   test("the empty history is linearizable", () => {
-    expect(checkLinearizable([], register)).toEqual({ verdict: "ok", keys: [] })
+    expect(decideLinearizability([], register)).toEqual({ verdict: "ok", keys: [] })
   })
 
   test("a read of an overwritten value is illegal", () => {
@@ -91,14 +91,14 @@ describe("several keys", () => {
 
   test("W08: a compare-and-set on one key does not see another key's value", () => {
     const history = [put("a", "1", 0), op("cas", ["1", "2"], [2, 3], true, { key: "b" })]
-    const { verdict: found, keys } = checkLinearizable(history, kv)
+    const { verdict: found, keys } = decideLinearizability(history, kv)
     expect(found).toBe("illegal")
     expect(keys.map((k) => [k.key, k.verdict])).toEqual([["a", "ok"], ["b", "illegal"]])
   })
 
   test("every bad key is named, with the operation that could not be placed", () => {
     const history = [put("a", "1", 0), get("a", null, 2), get("b", null, 4), get("c", "7", 6)]
-    const bad = checkLinearizable(history, kv).keys.filter((k) => k.verdict === "illegal")
+    const bad = decideLinearizability(history, kv).keys.filter((k) => k.verdict === "illegal")
     expect(bad.map((k) => [k.key, k.explanation?.blocked])).toEqual([["a", 1], ["c", 3]])
     expect(bad[1]!.explanation?.reason).toBe('client 0\'s get() returned "7", which nobody wrote')
   })
@@ -158,19 +158,19 @@ describe("a budget", () => {
   ]
 
   test("that runs out of time or memory gives unknown, never a verdict", () => {
-    const reason = (options: object) => checkLinearizable(puzzle, queue, options).keys.map((k) => k.verdict === "unknown" && k.reason)
+    const reason = (options: object) => decideLinearizability(puzzle, queue, options).keys.map((k) => k.verdict === "unknown" && k.reason)
     expect(reason({ timeoutMs: 0 })).toEqual(["time"])
     expect(reason({ memoryBytes: 100_000 })).toEqual(["memory"])
   })
 
   test("holds for a search by model, too", () => {
     const own: Model = { name: "mine", init: queue.init, step: queue.step }
-    expect(checkLinearizable(puzzle, own, { timeoutMs: 300 }).verdict).toBe("unknown")
+    expect(decideLinearizability(puzzle, own, { timeoutMs: 300 }).verdict).toBe("unknown")
   })
 
   test("that one key uses up does not hide another key's fault", () => {
     const other = op("deq", null, [0, 1], "nobody enqueued this", { key: "y" })
-    const { verdict: found, keys } = checkLinearizable([...puzzle, other], queue, { memoryBytes: 100_000 })
+    const { verdict: found, keys } = decideLinearizability([...puzzle, other], queue, { memoryBytes: 100_000 })
     expect(found).toBe("illegal")
     expect(keys.map((k) => k.verdict)).toEqual(["unknown", "illegal"])
   })
@@ -192,7 +192,7 @@ describe("a witness", () => {
 
   test("has what took effect at some time, as a log tells, and not what failed", () => {
     const told = [op("write", 1, [0, null], null, { applied: true }), op("write", 2, [0, 1], null, { applied: false }), op("read", null, [5, 6], null)]
-    const { keys } = checkLinearizable(told, register)
+    const { keys } = decideLinearizability(told, register)
     expect(keys.map((k) => k.verdict === "ok" && [...k.witness])).toEqual([[2, 0]])
     expect(verdict([...told, op("read", null, [7, 8], 2)])).toBe("illegal")
   })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
-import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { tieDoubt, TIES } from "../../../../check/tools/linearizability/check/ties.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
@@ -103,7 +103,7 @@ describe.each(Object.keys(vocabularies))("random histories: %s", (name) => {
       const violations: Array<Violation> = []
       for (let time = random.below(4); time < 20_000 && violations.length === 0; time += 1 + random.below(2_000)) violations.push(...feed.watermark(time))
       violations.push(...feed.end())
-      const isTied = (): boolean => tieDoubt(History.of(operations), vocabulary.model, checkLinearizable(operations, vocabulary.model)) === TIES
+      const isTied = (): boolean => tieDoubt(History.of(operations), vocabulary.model, decideLinearizability(operations, vocabulary.model)) === TIES
       const verdict = checker.result().reason === TIES && isTied() ? "ok" : checker.result().verdict
       const isRight = verdict === (first === -1 ? "ok" : "illegal") && violations.length === (first === -1 ? 0 : 1)
       if (!isRight) expect.fail(`${checker.result().verdict}: ${JSON.stringify(operations)}`)
@@ -164,6 +164,6 @@ test("online and offline agree on a history with several keys", () => {
   const feed = new OnlineFeed(checker)
   for (const x of history.operations()) feed.add(x)
   feed.end()
-  const offline = new Map(checkLinearizable(history, cas).keys.map(({ key, verdict }) => [key, verdict]))
+  const offline = new Map(decideLinearizability(history, cas).keys.map(({ key, verdict }) => [key, verdict]))
   expect(new Map(checker.result().keys.map(({ key, verdict }) => [key, verdict]))).toEqual(offline)
 })

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { randomHistories } from "../../../../check/runs/histories/linearizability/randomHistories.ts"
 import { vocabularies } from "../../../../check/runs/histories/linearizability/vocabularies.ts"
-import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import { Threads } from "../../../../check/tools/linearizability/check/parallel.ts"
 
@@ -13,7 +13,7 @@ afterAll(() => threads.close())
 test.each(["kv", "cas", "set", "shard"])("several threads decide as one does: %s", async (name) => {
   const { model } = vocabularies[name]!
   const history = randomHistories(vocabularies[name]!, new Random(8), 300)
-  const one = checkLinearizable(history, model)
+  const one = decideLinearizability(history, model)
   const several = await threads.check(history, model)
   expect(several.keys.map((k) => [k.key, k.verdict])).toEqual(one.keys.map((k) => [k.key, k.verdict]))
   expect(new Set(one.keys.map((k) => k.verdict))).toEqual(new Set(["ok", "illegal"]))
@@ -27,7 +27,7 @@ test.each(["kv", "cas", "set", "shard"])("several threads decide as one does: %s
 test("a model that no other thread knows is checked by the one that asks", async () => {
   const history = randomHistories(vocabularies["kv"]!, new Random(8), 40)
   const own = { ...kv, name: "mine" }
-  expect((await threads.check(history, own)).verdict).toBe(checkLinearizable(history, kv).verdict)
+  expect((await threads.check(history, own)).verdict).toBe(decideLinearizability(history, kv).verdict)
 })
 
 test("a budget of time holds for all threads", async () => {

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import type { Page } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
 import { transactionsPicture } from "../../../../check/tools/transactions/picture.ts"
 import { transactionsAt } from "../../../../check/tools/transactions/verify.ts"
@@ -127,7 +127,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       operation({ client: 2, op: "get", output: long, call: 7007, return: 7008 }),
       operation({ client: 2, op: "get", output: "b", call: 7009, return: 7010 })
     ])
-    const page = await open(historyPicture(history, kv, checkLinearizable(history, kv), { title: "long" }))
+    const page = await open(historyPicture(history, kv, decideLinearizability(history, kv), { title: "long" }))
     const [label, lane] = [await find(page, `◆ get() -> "${long}"`), await find(page, "client 2")]
     expect(label.y - lane.y).toBeGreaterThan(15)
     expect(await texts(page)).toEqual(expect.arrayContaining(["clock ticks", "+0", "+5"]))
@@ -142,7 +142,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       operation({ client: 1, op: "get", output: document(1), call: 5, return: 6 }),
       ...Array.from({ length: 12 }, (_, n) => operation({ client: 2 + n % 3, op: "put", value: document(3 + n), call: 10 + 4 * n, return: 19 + 4 * n }))
     ])
-    const picture = historyPicture(history, kv, checkLinearizable(history, kv), { title: "documents" })
+    const picture = historyPicture(history, kv, decideLinearizability(history, kv), { title: "documents" })
     const page = await open(picture)
     await page.setViewportSize({ width, height: 850 })
     await press(page, "0")

@@ -23,7 +23,7 @@ import {
 import type { ModelMoment, Moment, RaftMoment } from "../../../../../check/models/scenarios/runner/Stepper.ts"
 import { projectJar } from "../../../../../check/models/compare/TlcModel.ts"
 import { replayInTlc } from "../../../../../check/models/scenarios/runner/TlcReplay.ts"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
@@ -287,7 +287,7 @@ describe("Random runs", () => {
       const path = pathTo(moment)
       const again = after(cluster(...moment.setup), ...path.slice(1).map(({ line }) => line))
       expect([again, replayed.moment as RaftMoment].map(stateOf)).toEqual([stateOf(moment), stateOf(moment)])
-      expect(checkLinearizable(historyOf(moment), kv).verdict, `seed ${seed}`).toBe("ok")
+      expect(decideLinearizability(historyOf(moment), kv).verdict, `seed ${seed}`).toBe("ok")
       for (const { event } of path) seen.add(event.ignored === undefined ? event.type : `ignored ${event.type}`)
       for (const { op, return: end } of historyOf(moment)) if (end !== null) seen.add(op)
     }

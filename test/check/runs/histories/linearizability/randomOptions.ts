@@ -4,7 +4,7 @@ import { BruteForce } from "../../../../../check/runs/histories/linearizability/
 import { campaign } from "../../../../../check/runs/histories/linearizability/campaign.ts"
 import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
 import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { refute } from "../../../tools/linearizability/refute.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
@@ -41,7 +41,7 @@ export const compareChecker = (name: string, histories: number, seed: number): v
     const made = randomHistories({ ...vocabularies[name]!, model: recorded }, random, 1).operations()
     const operations = withRandomFlags(made, model, random)
     const order = new BruteForce(model).order(History.of(operations), [...operations.keys()])
-    const { keys: [key], verdict } = checkLinearizable(operations, model, { timeoutMs: Infinity })
+    const { keys: [key], verdict } = decideLinearizability(operations, model, { timeoutMs: Infinity })
     const context = JSON.stringify({ init: model.init as unknown, operations })
     expect(verdict, context).toBe(order === undefined ? "illegal" : "ok")
     if (key?.verdict === "ok") expect(refute(key.witness, operations, model), context).toBeUndefined()

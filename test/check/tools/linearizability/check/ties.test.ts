@@ -4,7 +4,7 @@ import * as fc from "fast-check"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { checkLinearizable as byDefinition } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { tieDoubt } from "../../../../../check/tools/linearizability/check/ties.ts"
 import {
   assertLinearizable,
@@ -76,7 +76,7 @@ test("a read that is marked stale may precede its client's write", () => {
 
 test("a pass is undecided if no time is left to order its ties", () => {
   const history = History.of(histories["a script of two clients"]("a"))
-  expect(tieDoubt(history, kv, byDefinition(history, kv), { timeoutMs: -1 })).toContain("ran out of time")
+  expect(tieDoubt(history, kv, decideLinearizability(history, kv), { timeoutMs: -1 })).toContain("ran out of time")
 })
 
 /** Each client makes its calls one after the other, with `[gap, delay of the effect, delay of the reply, is a put]`. */

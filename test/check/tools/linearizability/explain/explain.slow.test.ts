@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../../check/runs/histories/linearizability/bruteForce.ts"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { beginning } from "../../../../../check/tools/linearizability/explain/core.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
@@ -16,7 +16,7 @@ const op = (client: number, name: string, value: string | number | null, times: 
   ({ client, op: name, key: "x", value, call: times[0], return: times[1], output })
 
 const explain = (history: ReadonlyArray<Operation>, model: Model): Explanation => {
-  const [key] = checkLinearizable(history, model).keys
+  const [key] = decideLinearizability(history, model).keys
   if (key?.verdict !== "illegal" || key.explanation === undefined) throw new Error("expected an explanation")
   return key.explanation
 }
@@ -96,7 +96,7 @@ describe.each(Object.keys(vocabularies))("explanations of random histories: %s",
     let forgetful = 0
     for (let k = 0; k < 200; k++) {
       const history = randomHistories(vocabularies[name]!, random, 1).operations()
-      const [result] = checkLinearizable(history, model).keys
+      const [result] = decideLinearizability(history, model).keys
       if (result?.verdict !== "illegal") continue
       explained++
       const { before, blocked, context, core, forgets, isMinimal, prefixes } = result.explanation!

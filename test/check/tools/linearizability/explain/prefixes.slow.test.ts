@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { describeState } from "../../../../../check/tools/linearizability/history/describe.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
@@ -12,7 +12,7 @@ const op = (client: number, name: string, value: number | null, times: readonly 
   ({ client, op: name, key: "x", value, call: times[0], return: times[1], output })
 
 const prefixesOf = (history: ReadonlyArray<Operation>, model: Model) => {
-  const [key] = checkLinearizable(history, model).keys
+  const [key] = decideLinearizability(history, model).keys
   return key?.verdict === "illegal" ? key.explanation!.prefixes : []
 }
 
@@ -36,7 +36,7 @@ describe.each(Object.keys(vocabularies).filter((name) => name !== "queue" && nam
     const random = new Random(6)
     let shown = 0
     for (const history of Map.groupBy(randomHistories(vocabularies[name]!, random, 500).operations(), (x) => x.key).values()) {
-      const [key] = checkLinearizable(history, model).keys
+      const [key] = decideLinearizability(history, model).keys
       if (key?.verdict !== "illegal") continue
       const { blocked, prefixes } = key.explanation!
       const now = history[blocked]!.return ?? Infinity

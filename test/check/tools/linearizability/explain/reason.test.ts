@@ -1,7 +1,7 @@
 // Goal: a reason names the injected fault, and claims nothing false. Method: examples, and a simulated store with one
 // fault, whose true order of events is known.
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
@@ -11,7 +11,7 @@ import { Random } from "../../../../../check/tools/support/Random.ts"
 type Call = readonly [op: string, value: Json, output?: Json, changes?: Partial<Operation>]
 
 const reasonOf = (model: Model, history: ReadonlyArray<Operation>): string | undefined => {
-  const [key] = checkLinearizable(history, model, { timeoutMs: Infinity }).keys
+  const [key] = decideLinearizability(history, model, { timeoutMs: Infinity }).keys
   return key!.verdict === "illegal" ? key!.explanation!.reason : undefined
 }
 

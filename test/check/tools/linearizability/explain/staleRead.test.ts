@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { describeCall } from "../../../../../check/tools/linearizability/history/describe.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
@@ -24,7 +24,7 @@ const historyOf = (calls: ReadonlyArray<Call>): ReadonlyArray<Operation> =>
   ))
 
 const explanationOf = (model: Model, history: ReadonlyArray<Operation>): Explanation | undefined => {
-  const [key] = checkLinearizable(history, model, { timeoutMs: Infinity }).keys
+  const [key] = decideLinearizability(history, model, { timeoutMs: Infinity }).keys
   return key!.verdict === "illegal" ? key!.explanation : undefined
 }
 

@@ -1,6 +1,6 @@
 // A violation without a small core is explained by the state, with little work.
 import { expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
@@ -26,7 +26,7 @@ const pending = (value: number): Operation => ({ ...at(0, "add", value), client:
 
 /** Without a deadline or much memory to fill, only the limit on work ends the search for a core. */
 const explain = (operations: ReadonlyArray<Operation>, model: Model = counter): Explanation => {
-  const [key] = checkLinearizable(operations, model, { timeoutMs: Infinity, memoryBytes: 2 ** 28 }).keys
+  const [key] = decideLinearizability(operations, model, { timeoutMs: Infinity, memoryBytes: 2 ** 28 }).keys
   if (key?.verdict !== "illegal") throw new Error("expected a violation")
   return key.explanation!
 }

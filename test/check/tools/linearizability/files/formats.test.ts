@@ -5,7 +5,7 @@ import { eventFormats, inFormat } from "../../../../../check/runs/histories/even
 import type { EventFormat } from "../../../../../check/runs/histories/eventFormats.ts"
 import { simulate } from "../../../../../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../../../../../check/runs/histories/objects/simulate.ts"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
 import type { ReadOptions } from "../../../../../check/tools/linearizability/files/read.ts"
@@ -57,8 +57,8 @@ describe("a generated history is read back unchanged from another tool's format"
       const { format: found, history, model } = await read(inFormat(operations, format), options)
       expect(found).toBe(format)
       expect(history.operations().map((x) => plain(x, isKeyed))).toEqual(operations.map((x) => plain(x, isKeyed)))
-      const { verdict } = checkLinearizable(history, model, { explanations: false })
-      expect(verdict).toBe(checkLinearizable(operations, model, { explanations: false }).verdict)
+      const { verdict } = decideLinearizability(history, model, { explanations: false })
+      expect(verdict).toBe(decideLinearizability(operations, model, { explanations: false }).verdict)
       verdicts.add(verdict)
     }
     expect([...verdicts]).toEqual(settings.fault === undefined ? ["ok"] : ["ok", "illegal"])

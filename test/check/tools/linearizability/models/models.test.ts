@@ -1,7 +1,7 @@
 // What each model promises, one operation after the other; and the smallest histories that only concurrency explains.
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
@@ -31,7 +31,7 @@ const during = (call: number, returned: number | null, [op, value, output, clien
   output: returned === null ? null : output
 })
 
-const verdict = (model: Model, history: ReadonlyArray<Operation>) => checkLinearizable(history, model).verdict
+const verdict = (model: Model, history: ReadonlyArray<Operation>) => decideLinearizability(history, model).verdict
 
 /** Of calls one after the other. */
 const inTurn = (model: Model, ...calls: ReadonlyArray<Call>) =>

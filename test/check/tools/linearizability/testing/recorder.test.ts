@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import { register } from "../../../../../check/tools/linearizability/models/register.ts"
 import { OperationTimeout, Recorder } from "../../../../../check/tools/linearizability/testing/recorder.ts"
 
@@ -86,7 +86,7 @@ describe("a recorded client", () => {
     const client = recorder.wrap(clientOf(async () => 1, () => written.promise), calls)
     const write = client.write(1)
     await client.read()
-    expect(checkLinearizable(recorder.history(), register).verdict).toBe("ok")
+    expect(decideLinearizability(recorder.history(), register).verdict).toBe("ok")
     expect(recorder.history().operation(0).return).toBeNull()
     written.resolve("OK")
     await write

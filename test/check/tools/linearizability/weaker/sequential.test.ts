@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
@@ -18,7 +18,7 @@ describe("sequential consistency", () => {
   const stale = [op(1, "write", "x", 1, [0, 1]), op(2, "read", "x", null, [2, 3], null), op(2, "read", "x", null, [4, 5], 1)]
 
   test("asks nothing of the clocks of different clients", () => {
-    expect(checkLinearizable(stale, register).verdict).toBe("illegal")
+    expect(decideLinearizability(stale, register).verdict).toBe("illegal")
     expect(checkSequential(stale, register)).toMatchObject({ promise: "sequential consistency", verdict: "ok", witness: [1, 0, 2] })
   })
 

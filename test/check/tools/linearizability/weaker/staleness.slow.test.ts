@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"
 import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
@@ -20,7 +20,7 @@ describe("bounded staleness", () => {
   test("a stale read may see what was current at most so long before its call", () => {
     // 1 was current until the second write, which is over at 30.
     const read = stale(2, [100, 110], 1)
-    expect(checkLinearizable([...writes, read], register).verdict).toBe("illegal")
+    expect(decideLinearizability([...writes, read], register).verdict).toBe("illegal")
     expect(verdict([...writes, read], 69)).toBe("illegal")
     expect(verdict([...writes, read], 70)).toBe("ok")
     expect(checkBoundedStaleness([...writes, read], register, 70)).toMatchObject({ promise: "bounded staleness", staleBound: 70 })
@@ -132,7 +132,7 @@ describe.each(Object.keys(words))("random histories: %s", (name) => {
       const bound = random.below(12)
       const found = checkBoundedStaleness(history, model, bound)
       count[found.verdict]++
-      if (found.verdict !== checkLinearizable(history, model, { explanations: false }).verdict) differs++
+      if (found.verdict !== decideLinearizability(history, model, { explanations: false }).verdict) differs++
       const expected = isBounded(history, model, bound) ? "ok" : "illegal"
       if (found.verdict !== expected) expect.fail(`${found.verdict}, bound ${bound}: ${JSON.stringify(history)}`)
     }
