@@ -36,7 +36,9 @@ test.each([
   const until = Date.now() + 3_600_000
   const lease: any = {
     init: [{ until: 0, working: new Set() }],
-    actions: { Take: each(["a", "b"], (s: any, p) => now() > s.until && { until, working: new Set(s.working).add(p) }) },
+    actions: {
+      Take: each(["a", "b"], (s: any, p) => now() > s.until && { until, working: new Set(s.working).add(p) })
+    },
     always: { Mutex: (s) => s.working.size <= 1 }
   }
   await expect(explore(lease)).rejects.toThrow(`${name} is not a function of the state`)
