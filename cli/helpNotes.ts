@@ -143,6 +143,7 @@ The command needs Java. The log - is stdin. docs/reference/formats.md describes 
   fuzz: `
 The command shrinks the first failure, and prints its seed, its path and a scenario that reproduces
 it. A failure that does not recur on replay is reported as not reproducible, with exit code 1.
+A --path that leads to no run, as with other flags or changed code, is bad input.
 The levels other than core are deterministic simulations on virtual time.
 
 A coverage gate is a minimum count of events in a batch, such as leader changes or unknown outcomes.

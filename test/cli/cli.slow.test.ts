@@ -47,6 +47,13 @@ describe("Bad usage and bad input: exit code 2, one line with file, line and rea
   it("a bound of other models", () => oneLine(["equal", "election", "--clients", "2"], 2, /--clients: election has no such bound/))
   it("an unknown level", () => oneLine(["fuzz", "--level", "hardware"], 2, /hardware/))
   it("a number out of range", () => oneLine(["fuzz", "--servers", "0"], 2, /--servers 0: expected 1 to 9/))
+  describe.each(["core", "runtime", "shards", "system"])("at level %s", (level) => {
+    const flags = ["fuzz", "--level", level, "--runs", "1", ...level === "core" ? ["--events", "20"] : [], "--path"]
+    it.each(["0:99999:1", "0:99999"])("the path %s, which leads to no run", (path) =>
+      oneLine([...flags, path], 2, /^--path 0:99999(:1)?: no run has this path/))
+    it("but not a path to a correct run", () =>
+      expect(lockstep([...flags, "0:0"])).toMatchObject({ status: 0, stdout: "nothing is violated there" }))
+  })
   it("an unreadable trace", () => oneLine(["validate", join(dir, "none.ndjson")], 2, /none.ndjson: cannot be read/))
   it("a trace that isn't JSON", () => oneLine(["validate", file("a.ndjson", `${request[0]}\nhello\n`)], 2, /a.ndjson:2: not JSON/))
   it("a trace with a gap", () => {

@@ -2,7 +2,7 @@
  * A batch of runs of the whole system: `fuzz --level system`. The runs take the profiles in turn, so that a small batch
  * has them all. The path of a failure is the run's number, followed by the numbers of the events that it does not need.
  */
-import { runNumbers } from "../../fuzz/batch.ts"
+import { NoSuchPath, runNumbers } from "../../fuzz/batch.ts"
 import { add } from "../../fuzz/Richness.ts"
 import type { Richness } from "../../fuzz/Richness.ts"
 import { isUndecided } from "../../fuzz/Run.ts"
@@ -77,6 +77,9 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
   }
   if (options.path !== undefined) {
     const path = options.path.split(":").map(Number) as [number, ...Array<number>]
+    const [run, ...omitted] = path
+    const exists = Number.isSafeInteger(run) && omitted.every((n) => n < planAt(options, [run]).events.length)
+    if (!exists) throw new NoSuchPath(options.path)
     const ran = runAt(options, path)
     return result(ran.violation && failureAt(options, path, ran))
   }

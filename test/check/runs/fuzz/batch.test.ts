@@ -2,7 +2,8 @@
 // Method: the simulators' search loop, with runs that only count an event.
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { failureText, maxRounds, missedRates } from "../../../../check/runs/fuzz/batch.ts"
+import { failureText, maxRounds, missedRates, NoSuchPath } from "../../../../check/runs/fuzz/batch.ts"
+import { firstFailure } from "../../../../check/runs/fuzz/firstFailure.ts"
 import { duration, fuzzKind } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
 import type { FuzzOptions, RuntimeFuzzResult } from "../../../../check/runs/simulation/replicas/Fuzz.ts"
 import { plans } from "../../../../check/runs/simulation/replicas/Plan.ts"
@@ -62,6 +63,18 @@ it("a violation in a further run replays with the requested number of runs", asy
   const { failure } = await batch(script)
   expect(failure).toMatchObject({ property: "Safety", path: "12" })
   expect((await batch({ ...script, path: "12" })).failure).toEqual(failure)
+})
+
+it.each(["0:99999", "0:99999:1"])("the path %s leads to no run, and is refused", async (path) => {
+  await expect(batch({ events: () => 0, path })).rejects.toThrow(new NoSuchPath(path))
+})
+
+it("an error of the plans is not blamed on the path", async () => {
+  const broken = fc.nat().map((): never => {
+    throw new Error("no plan")
+  })
+  const search = { plans: broken, run: () => ({ violation: undefined }), runs, seed: 1, path: "0", onRun: () => {} }
+  await expect(firstFailure(search)).rejects.toThrow("no plan")
 })
 
 it("an interrupted batch is not judged by its gates", async () => {
