@@ -69,12 +69,13 @@ describe.skipIf(!hasJava)("The patched classes (needs Java)", () => {
     async () => {
       const directory = temporaryDirectory()
       const source = `void main() throws Exception {
-      var configuration = new tlc2.tool.fp.FPSetConfiguration(0.001);
-      configuration.setFpBits(0);
-      var set = (tlc2.tool.fp.DiskFPSet) tlc2.tool.fp.FPSetFactory.getFPSet(configuration).init(1, ".", "set");
-      set.finalize();
-      IO.print(lockstep.Fields.<Integer>get(tlc2.util.BufferedRandomAccessFile.class, "numAvailBuffs", null));
-      System.exit(0);
+      try {
+        var sets = tlc2.tool.fp.FPSetFactory.getFPSet(new tlc2.tool.fp.FPSetConfiguration(0.001)).init(1, ".", "set");
+        ((tlc2.tool.fp.DiskFPSet) ((tlc2.tool.fp.MultiFPSet) sets).getFPSets()[0]).finalize();
+        IO.print(lockstep.Fields.<Integer>get(tlc2.util.BufferedRandomAccessFile.class, "numAvailBuffs", null));
+      } finally {
+        System.exit(0); // A set of fingerprints starts a server, which would keep Java running.
+      }
     }`
       writeFileSync(join(directory, "Pool.java"), source)
       const args = await mended({ jar: await pinnedJar(), program: "checker", directory, main: "tlc2.TLC" })
