@@ -164,7 +164,7 @@ export class OnlineObject {
   #replay(from: number, to: number): boolean | "time" | "memory" {
     const budget = this.#budget()
     // The call of a read asks the model about every possible state.
-    return limited(budget, () => this.#takeEvents(from, to, budget), "time")
+    return limited(budget, () => this.#takeEvents(from, to, budget), (limit) => limit)
   }
 
   #takeEvents(from: number, to: number, budget: Budget): boolean | "time" | "memory" {

@@ -59,12 +59,12 @@ export class Threads {
    */
   async check(history: History | ReadonlyArray<Operation>, model: Model, options: ParallelOptions = {}): Promise<CheckResult> {
     const columns = history instanceof History ? history : History.of(history)
-    mustServe(columns, model)
-    const objects = objectsIn(columns, model)
-    const checker = new Checker(columns, model, objects)
     const { explanations = true, memoryBytes = 2 ** 30, module, timeoutMs = 10_000 } = options
     const threads = this.#workers.length + 1
     const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes / threads }
+    mustServe(columns, model, budget)
+    const objects = objectsIn(columns, model)
+    const checker = new Checker(columns, model, objects)
     const name = module ?? (models[model.name] === model ? model.name : undefined)
     const decided: Array<Decided> = []
     if (name === undefined || threads === 1 || objects.names.length === 1) {

@@ -8,7 +8,7 @@ import type { Operation } from "../history/History.ts"
 import { isPlain } from "../history/json.ts"
 import { convertedIn } from "./arguments.ts"
 import type { Converted } from "./arguments.ts"
-import type { Subject } from "./IdentityTest.ts"
+import type { Subject } from "./programResults.ts"
 import { StateCopy } from "./StateCopy.ts"
 
 const { getCallSites, types: { isMap, isSet } } = process.getBuiltinModule("node:util")

@@ -17,14 +17,14 @@ export class States<S> {
   /** The bytes of each state, and of all. */
   readonly sizes: Array<number> = []
   bytes = 0
-  readonly #model: Model<S>
+  readonly #model: Pick<Model<S>, "name" | "equal" | "hash">
   readonly #index = new HashIndex()
   /** A number for each result of the model's `hash`. */
   readonly #keys = new Map<unknown, number>()
   /** The bytes of the state that is being hashed. */
   #size = 0
 
-  constructor(model: Model<S>) {
+  constructor(model: Pick<Model<S>, "name" | "equal" | "hash">) {
     this.#model = model
   }
 
@@ -38,6 +38,11 @@ export class States<S> {
     this.sizes.push(this.#size)
     this.bytes += this.#size
     return index.add(hash)
+  }
+
+  /** A key by which equal states sort alike in every table. */
+  sortKey(state: S): string | number {
+    return this.#model.hash?.(state) ?? this.#hashOfJson(state)
   }
 
   #areEqual(a: S, b: S): boolean {

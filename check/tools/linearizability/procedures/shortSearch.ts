@@ -1,6 +1,6 @@
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
-import { OUT_OF_TIME } from "../history/Procedure.ts"
+import { OUT_OF_TIME, undecidedBy } from "../history/Procedure.ts"
 import type { Budget, Found, Part } from "../history/Procedure.ts"
 import { Depth } from "./depth.ts"
 import { Machine } from "./machine.ts"
@@ -17,4 +17,4 @@ export const shortSearch = (history: History, model: Model, part: Part, budget: 
       if (found !== undefined) return found
     }
     return OUT_OF_TIME
-  }, OUT_OF_TIME)
+  }, undecidedBy)
