@@ -1,8 +1,12 @@
 // Calls the functions of a `sequential` program. The searches share states, so no call may leave a change in its state.
+//
+// A function that changes its state in place gets a copy. Most functions are pure, and a copy would be most of their cost.
+// They get the state itself, and a list of its contents shows a change. That change is undone, and the call is made again.
 import type { Operation } from "../history/History.ts"
 import type { Comparison } from "../history/programs.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
+import { Contents } from "../procedures/Contents.ts"
 import { argumentsOf } from "./arguments.ts"
 import { mayAnswer } from "./calls.ts"
 import { FlatCopy } from "./FlatCopy.ts"
@@ -17,6 +21,9 @@ import type { Copy } from "./StateCopy.ts"
 
 type Functions<State> = Readonly<Record<string, (state: State, ...args: Array<never>) => unknown>>
 
+/** An operation gets copies until so many calls have changed none. So an ordinary change never touches the user's `init`. */
+const CALLS_ON_COPIES = 32
+
 export class ProgramCalls<State> {
   /** The operations that have returned `oneOf` so far. */
   readonly choosing = new Set<string>()
@@ -26,6 +33,9 @@ export class ProgramCalls<State> {
   readonly #dates = new SharedDates()
   readonly #identity: IdentityTest<State>
   readonly #lostFields: LostFieldTest<State>
+  /** For each operation, the calls that have left their copy alone. One change in place makes that -Infinity. */
+  readonly #pureCalls = new Map<string, number>()
+  readonly #contents: Contents
   /** The latest copy, if it is unchanged: a search tries several calls in one state. */
   #spare: Copy<State> | undefined
 
@@ -33,6 +43,7 @@ export class ProgramCalls<State> {
     this.#model = model
     this.#program = program
     this.#hash = hash ?? ((state) => canonical(state as Json))
+    this.#contents = new Contents(hash !== undefined)
     const subject: Subject<State> = {
       argumentsOf: (x, dateOf) => argumentsOf(program[x.op]!, x.value, dateOf),
       isSharedDate: (date) => this.#dates.copyOf(date) === date,
@@ -46,28 +57,51 @@ export class ProgramCalls<State> {
   /** `state` is no set. Throws a TypeError if the function breaks a rule. */
   resultIn(state: State, x: Operation): Result<State> {
     try {
-      return this.#dates.guarded(() => this.#callOnCopy(state, x))
+      return this.#dates.guarded(() => this.#callSafely(state, x))
     } finally {
       // A lost field also explains an error such as "plus is not a function".
       this.#lostFields.check(state, x)
     }
   }
 
-  #callOnCopy(state: State, x: Operation): Result<State> {
+  #callSafely(state: State, x: Operation): Result<State> {
     if (typeof state !== "object" || state === null) return this.#call(state, x)
+    const isPure = (this.#pureCalls.get(x.op) ?? 0) >= CALLS_ON_COPIES
+    return (isPure ? this.#callOnOriginal(state, x) : undefined) ?? this.#callOnCopy(state, x)
+  }
+
+  /** The result is `undefined` if the call needs a copy. */
+  #callOnOriginal(state: State & object, x: Operation): Result<State> | undefined {
+    const contents = this.#contents
+    // A search tries several calls in one state.
+    if (contents.state !== state) contents.list(state)
+    if (!contents.isRestorable()) return undefined
+    if (this.#identity.isFailedBy(state, contents, x)) this.#refuse(x, BY_IDENTITY)
+    try {
+      const result = this.#call(state, x)
+      if (!contents.isChanged()) return result
+    } catch {
+      // The call on the copy throws again.
+    }
+    if (contents.isChanged() && !contents.restore()) this.#refuse(x, "changes its state in place and freezes it")
+    return undefined
+  }
+
+  #callOnCopy(state: State & object, x: Operation): Result<State> {
     const dates = this.#dates
     const copy = this.#spare?.original === state
       ? this.#spare
       : FlatCopy.of(state) ?? new StateCopy(state, dates.copyOf)
     this.#spare = undefined
     const before = copy.hasInstances ? this.#hash(state) : undefined
-    if (this.#identity.isFailedBy(state, copy.objects, x)) this.#refuse(x, BY_IDENTITY)
+    if (this.#identity.isFailedBy(state, copy, x)) this.#refuse(x, BY_IDENTITY)
     const result = this.#call(copy.state, x)
     if (copy.hasInstances && !Object.is(this.#hash(state), before))
       this.#refuse(x, "changes an instance of a class in place: return a new one")
     if (copy.repeatsDate && dates.isSharing)
       for (const [next] of outcomesOf(result)) if (next !== copy.state) dates.noteClones(next)
     const isChanged = copy.isChanged()
+    this.#pureCalls.set(x.op, isChanged ? -Infinity : (this.#pureCalls.get(x.op) ?? 0) + 1)
     // A change that was meant for one outcome would be in all of them.
     if (isChanged && result instanceof Choice)
       this.#refuse(x, "returns oneOf, and changes its state in place: build a new state for each outcome")
