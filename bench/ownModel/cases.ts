@@ -7,14 +7,14 @@ import { blocksOf } from "../../check/tools/linearizability/files/blocks.ts"
 import { readHistories } from "../../check/tools/linearizability/files/read.ts"
 import type { Operation } from "../../entries/linearizability.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import type { ModelName } from "./models.ts"
+import type { ModelName, withChoices } from "./models.ts"
 import { simulate } from "./simulate.ts"
 import type { Load, SimulatedModel } from "./simulate.ts"
 
 export interface OwnCase {
   readonly name: string
   readonly description: string
-  readonly model: ModelName
+  readonly model: ModelName | keyof typeof withChoices
   readonly verdict: "ok" | "illegal"
   /** `testData` is the directory of Porcupine's own logs. */
   readonly histories: (testData: string) => Promise<ReadonlyArray<ReadonlyArray<Operation>>>
@@ -43,8 +43,8 @@ export const simulated = (name: string, model: SimulatedModel, load: Load, wrong
   }
 })
 
-/** A history that record.ts has recorded on Redis. */
-const recorded = (name: string, model: ModelName, description: string): OwnCase => ({
+/** A history that record.ts has recorded. */
+const recorded = (name: string, model: OwnCase["model"], description: string): OwnCase => ({
   name,
   description,
   model,
@@ -55,7 +55,7 @@ const recorded = (name: string, model: ModelName, description: string): OwnCase 
   }
 })
 
-export const cases: ReadonlyArray<OwnCase> = [
+export const generated: ReadonlyArray<OwnCase> = [
   {
     name: "100-keys",
     description: "100,000 calls on registers",
@@ -93,9 +93,32 @@ export const cases: ReadonlyArray<OwnCase> = [
   simulated("queue", "queue", { calls: 5000, clients: 4, seed: 17 }),
   simulated("queue-bad", "queue", { calls: 1000, clients: 4, seed: 18, timeouts: 0.003 }, "dequeue"),
   simulated("orders", "orders", { calls: 10_000, clients: 8, seed: 19 }),
-  simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get"),
+  simulated("orders-bad", "orders", { calls: 2000, clients: 8, seed: 20, timeouts: 0.003 }, "get")
+]
+
+export const recordings: ReadonlyArray<OwnCase> = [
   recorded("redis-queue", "queue", "900 calls, 6 clients, 1% timeouts"),
   recorded("redis-stack", "stack", "800 calls, 8 clients"),
   recorded("redis-priorities", "priorities", "600 calls, 4 clients"),
-  recorded("redis-capped-bad", "capped", "1,200 calls, 12 clients")
+  recorded("redis-capped-bad", "capped", "1,200 calls, 12 clients"),
+  recorded("redis-capped", "capped", "1,000 calls, 5 clients"),
+  recorded("redis-appends", "appends", "1,000 calls, 8 clients"),
+  recorded("redis-inbox", "inbox", "780 calls, 6 clients"),
+  recorded("redis-bank", "bank", "2,000 calls, 10 clients"),
+  recorded("postgres-register", "register", "1,000 calls, 5 clients, 0.6% timeouts"),
+  recorded("postgres-bank", "bank", "1,200 calls, 6 clients"),
+  recorded("postgres-set", "set", "900 calls, 6 clients"),
+  recorded("postgres-orders", "orders", "1,200 calls, 8 clients"),
+  recorded("postgres-orders-bad", "orders", "1,200 calls, 8 clients")
 ]
+
+export const choices: ReadonlyArray<OwnCase> = [
+  recorded("redis-pool", "pool", "about 570 calls, 6 clients"),
+  recorded("redis-pool-timeouts", "pool", "about 570 calls, 6 clients, 0.4% timeouts"),
+  recorded("redis-pool-bad", "pool", "about 570 calls, 6 clients"),
+  recorded("redis-cache", "cache", "400 calls, 4 clients"),
+  recorded("postgres-jobs", "pool", "600 calls, 6 clients"),
+  recorded("postgres-jobs-timeouts", "pool", "600 calls, 6 clients, 1% timeouts")
+]
+
+export const cases: ReadonlyArray<OwnCase> = [...generated, ...recordings, ...choices]

@@ -3,8 +3,8 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { program } from "../cluster/commandLine.ts"
 import { columns } from "../columns.ts"
-import { cases } from "./cases.ts"
-import { measure, sidesOf } from "./measure.ts"
+import { cases, choices, generated, recordings } from "./cases.ts"
+import { measure, sidesOf, sidesWithChoices } from "./measure.ts"
 import { tableOf } from "./table.ts"
 
 await program(
@@ -19,10 +19,15 @@ await program(
     return { chosen, sides: [...sidesOf(), ...sidesOf(other, "other ")] }
   },
   async ({ chosen, sides }) => {
-    const { head, rows } = tableOf(await measure(chosen, sides), sides)
-    console.log(columns([head, ...rows].map((row) => row.map((cell) => cell.replaceAll("`", "")))))
+    for (const group of [generated, recordings, choices]) {
+      const some = group.filter((one) => chosen.includes(one))
+      if (some.length === 0) continue
+      const used = group === choices ? sidesWithChoices : sides
+      const { head, rows } = tableOf(await measure(some, used), used)
+      console.log(`${columns([head, ...rows].map((row) => row.map((cell) => cell.replaceAll("`", ""))))}\n`)
+    }
     console.log(
-      "\nTimes are CPU times, and a ratio above 1 favours Lockstep. A cold check is the first of its process."
+      "Times are CPU times, and a ratio above 1 favours Lockstep. A cold check is the first of its process."
     )
     console.log("The last two rows cover the cases that Porcupine decides.")
     return true

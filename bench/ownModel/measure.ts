@@ -27,11 +27,18 @@ export interface Result extends Pick<OwnCase, "name" | "description"> {
 const root = join(import.meta.dirname, "../..")
 const directory = join(root, "node_modules/.cache/lockstep/own-model")
 
-export const sidesOf = (checkout = root, prefix = ""): ReadonlyArray<Side> =>
-  ["step", "sequential"].map((form) => ({
+/** A model with choices has only the form `sequential`. */
+export const sidesOf = (
+  checkout = root,
+  prefix = "",
+  forms: ReadonlyArray<string> = ["step", "sequential"]
+): ReadonlyArray<Side> =>
+  forms.map((form) => ({
     name: `${prefix}\`${form}\``,
     command: [process.execPath, join(import.meta.dirname, "ours.ts"), checkout, form]
   }))
+
+export const sidesWithChoices: ReadonlyArray<Side> = sidesOf(root, "", ["sequential"])
 
 /** The answers to the first check, to the warm-up, and to the rounds. A slow side has fewer rounds. */
 const answersOf = async ({ command }: Side, request: Omit<Request, "batchMs">): Promise<ReadonlyArray<Answer>> => {

@@ -1,6 +1,6 @@
 /** Models as a user writes them, in both forms and without hints. bench/porcupine/own.go has the same models in Go. */
 import { isDeepStrictEqual } from "node:util"
-import type { Model, Operation, Program } from "../../entries/linearizability.ts"
+import type { Model, oneOf, Operation, Program, ProgramWithChoices } from "../../entries/linearizability.ts"
 
 export interface OwnModel<State> extends Pick<Model<State>, "init" | "step"> {
   /** The same model for `sequential`. */
@@ -156,10 +156,48 @@ const orders: OwnModel<Article> = {
   }
 }
 
-const models = { register, appends, bank, set, queue, stack, priorities, capped, orders }
+type Message = { readonly from: string; readonly id: number }
+
+/** A queue of objects. */
+const inbox: OwnModel<ReadonlyArray<Message>> = {
+  init: [],
+  step: (state, x) => {
+    if (x.op === "send") return [...state, x.value as Message]
+    return x.return === null || isDeepStrictEqual(x.output, state[0] ?? null) ? state.slice(1) : undefined
+  },
+  program: {
+    send: (state, message: Message) => [[...state, message], null],
+    receive: (state) => [state.slice(1), state[0] ?? null]
+  }
+}
+
+const models = { register, appends, bank, set, queue, stack, priorities, capped, orders, inbox }
 
 export type ModelName = keyof typeof models
 
 export const modelOf = (name: ModelName): OwnModel<unknown> => models[name] as OwnModel<unknown>
+
+export const CACHED = 4
+const withMember = (state: Numbers, n: number): Numbers => state.includes(n) ? state : added(state, n)
+
+/** Programs with a choice of outcomes. Each state is a sorted set, and begins empty. */
+export const withChoices = {
+  /** The reply says which element was taken. */
+  pool: (anyOf) => ({
+    add: (state, n: number) => [withMember(state, n), null],
+    take: (state) => state.length === 0 ? [state, null] : anyOf(state, (n) => removed(state, n)),
+    size: (state) => [state, state.length]
+  }),
+  /** No reply says which element was evicted. */
+  cache: (anyOf) => ({
+    put: (state, n: number) =>
+      state.includes(n) || state.length < CACHED
+        ? [withMember(state, n), null]
+        : anyOf(state.map((evicted) => [added(removed(state, evicted), n), null])),
+    has: (state, n: number) => [state, state.includes(n)]
+  })
+} satisfies Record<string, (anyOf: typeof oneOf) => ProgramWithChoices<Numbers>>
+
+export const hasChoices = (name: string): name is keyof typeof withChoices => Object.hasOwn(withChoices, name)
 
 export const isRead = ({ op }: Operation): boolean => ["read", "get", "balance", "size", "has"].includes(op)

@@ -1,117 +1,58 @@
-/** `record.ts NAME…` starts a Redis server, runs the tests of those names on it, and writes their histories. */
+/** `record.ts NAME…` runs the tests of those names, each on a new server of Redis or PostgreSQL, and writes their histories. */
 import { Redis } from "ioredis"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
-import { setTimeout as sleep } from "node:timers/promises"
 import { gzipSync } from "node:zlib"
-import { Recorder } from "../../entries/linearizability.ts"
-import type { Json, Operation } from "../../entries/linearizability.ts"
+import { Connection, loadPg } from "../../check/tools/record/Connection.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
+import { Recorder } from "../../entries/linearizability.ts"
+import type { Operation } from "../../entries/linearizability.ts"
+import { hasPostgres, startPostgres } from "../../test/support/Postgres.ts"
 import { Missing, program } from "../cluster/commandLine.ts"
 import { recordingOf } from "./cases.ts"
-import { CAPACITY, priorityOf } from "./models.ts"
+import type { Client, Test } from "./loads.ts"
+import { postgresTests } from "./postgresTests.ts"
+import { redisTests } from "./redisTests.ts"
 
-/** A connection, which records the operation `op` while `perform` runs. An error is an unknown outcome. */
-type Client = (op: string, value: Json, perform: (redis: Redis) => Promise<unknown>) => Promise<unknown>
-type Test = (connect: (count: number) => Promise<ReadonlyArray<Client>>) => Promise<unknown>
+type Operations = ReadonlyArray<Operation>
 
-let lastElement = 0
-
-/** An update with a new element, and without an output. */
-const insert = (
-  client: Client,
-  op: string,
-  perform: (redis: Redis, n: number) => Promise<unknown>
-): Promise<unknown> => {
-  const n = ++lastElement
-  return client(op, n, async (redis) => void await perform(redis, n))
-}
-
-const numberOf = (reply: string | null | undefined): number | null => typeof reply === "string" ? Number(reply) : null
-const chance = (probability: number): boolean => Math.random() < probability
-const pause = (): Promise<void> => sleep(3 * Math.random())
-
-const repeat = async (times: number, action: (turn: number) => Promise<unknown>): Promise<void> => {
-  for (let turn = 0; turn < times; turn++) await action(turn)
-}
-
-const lossy = async <Reply>(request: Promise<Reply>): Promise<Reply> => {
-  const reply = await request
-  if (chance(0.01)) throw new Error("the reply is lost")
-  return reply
-}
-
-const tests: Readonly<Record<string, Test>> = {
-  // Three producers and three consumers.
-  "redis-queue": async (connect) =>
-    Promise.all((await connect(6)).map((client, index) =>
-      repeat(150, async () => {
-        if (index < 3) await insert(client, "enqueue", (redis, n) => lossy(redis.rpush("queue", n)))
-        else await client("dequeue", null, async (redis) => numberOf(await lossy(redis.lpop("queue"))))
-        await pause()
-      })
-    )),
-
-  "redis-stack": async (connect) => {
-    const clients = await connect(8)
-    await repeat(100, () =>
-      Promise.all(clients.map((client) =>
-        chance(0.5)
-          ? insert(client, "push", (redis, n) => redis.rpush("stack", n))
-          : client("pop", null, async (redis) => numberOf(await redis.rpop("stack")))
-      )))
-  },
-
-  // Each priority has a list, and LMPOP takes from the first list that is not empty.
-  "redis-priorities": async (connect) =>
-    Promise.all((await connect(4)).map((client) =>
-      repeat(150, () =>
-        chance(0.5)
-          ? insert(client, "enqueue", (redis, job) => redis.rpush(`jobs${priorityOf(job)}`, job))
-          : client(
-            "dequeue",
-            null,
-            async (redis) => numberOf((await redis.lmpop(3, "jobs0", "jobs1", "jobs2", "LEFT"))?.[1][0])
-          ))
-    )),
-
-  // The fault: late in the test, one client returns the list that it has cached 20 turns earlier.
-  "redis-capped-bad": async (connect) =>
-    Promise.all((await connect(12)).map((client, index) => {
-      const replies: Array<ReadonlyArray<number>> = []
-      return repeat(100, async (turn) => {
-        if ((turn + index) % 2 === 1) {
-          await insert(client, "append", (redis, n) => redis.multi().rpush("log", n).ltrim("log", -CAPACITY, -1).exec())
-        } else {
-          await client("read", null, async (redis) => {
-            replies[turn] = (await redis.lrange("log", 0, -1)).map(Number)
-            return replies[index === 0 && turn === 90 ? turn - 20 : turn]
-          })
-        }
-        await pause()
-      })
-    }))
-}
-
-const record = async (test: Test, port: number): Promise<ReadonlyArray<Operation>> => {
+const record = async <C>(
+  test: Test<C>,
+  open: () => Promise<C>,
+  close: (connection: C) => void
+): Promise<Operations> => {
   const recorder = new Recorder()
-  const connections: Array<Redis> = []
-  const connect = async (): Promise<Client> => {
-    // The client retries until the server listens.
-    const redis = new Redis(port, "127.0.0.1").on("error", () => {})
-    connections.push(redis)
-    await redis.ping()
-    const plain: { readonly call: Client } = { call: (_op, _value, perform) => perform(redis) }
+  using connections = new DisposableStack()
+  const opened = async (): Promise<C> => connections.adopt(await open(), close)
+  const connect = async (): Promise<Client<C>> => {
+    const connection = await opened()
+    const plain: { readonly call: Client<C> } = { call: (_op, _value, perform) => perform(connection) }
     const { call } = recorder.wrap(plain, { call: (op, value) => ({ op, key: "k", value }) })
     return (...args) => call(...args).catch(() => {})
   }
-  try {
-    await test((count) => Promise.all(Array.from({ length: count }, connect)))
-    return recorder.history().operations()
-  } finally {
-    for (const redis of connections) redis.disconnect()
+  await test((count) => Promise.all(Array.from({ length: count }, connect)), await opened())
+  return recorder.history().operations()
+}
+
+const onRedis = async (test: Test<Redis>): Promise<Operations> => {
+  const [port] = await freePorts(1)
+  const server = spawn("redis-server", ["--bind", "127.0.0.1", "--port", `${port}`, "--save", ""], { stdio: "ignore" })
+  await once(server, "spawn").catch(() => Promise.reject(new Missing("redis-server is not on the PATH")))
+  const open = async (): Promise<Redis> => {
+    // The client retries until the server listens.
+    const redis = new Redis(port!, "127.0.0.1").on("error", () => {})
+    await redis.ping()
+    return redis
   }
+  return record(test, open, (redis) => redis.disconnect()).finally(() => server.kill())
+}
+
+const onPostgres = async (test: Test<Connection>): Promise<Operations> => {
+  if (!hasPostgres) throw new Missing("PostgreSQL is not installed")
+  const { stop, url } = await startPostgres()
+  const open = (): Promise<Connection> => Connection.open({ pg: loadPg()!, url: url(), timeoutMs: 10_000 })
+  return record(test, open, (connection) => connection.close()).finally(stop)
 }
 
 /** Small numbers keep the file small: each time becomes its rank, and clients are numbered from 0. */
@@ -124,25 +65,20 @@ const linesOf = (history: ReadonlyArray<Operation>): string => {
   }).join("")
 }
 
+const known = [...Object.keys(redisTests), ...Object.keys(postgresTests)]
+
 await program(
   {},
   (_, names) => {
-    if (names.length > 0 && names.every((name) => Object.hasOwn(tests, name))) return new Set(names)
-    throw new Error(`expected some of ${Object.keys(tests).join(", ")}`)
+    if (names.length > 0 && names.every((name) => known.includes(name))) return new Set(names)
+    throw new Error(`expected some of ${known.join(", ")}`)
   },
   async (names) => {
-    const [port] = await freePorts(1)
-    const server = spawn("redis-server", ["--bind", "127.0.0.1", "--port", `${port}`, "--save", ""], {
-      stdio: "ignore"
-    })
-    await once(server, "spawn").catch(() => Promise.reject(new Missing("redis-server is not on the PATH")))
-    try {
-      for (const name of names)
-        writeFileSync(recordingOf(name), gzipSync(linesOf(await record(tests[name]!, port!)), { level: 9 }))
-      return true
-    } finally {
-      server.kill()
+    for (const name of names) {
+      const history = await (name in redisTests ? onRedis(redisTests[name]!) : onPostgres(postgresTests[name]!))
+      writeFileSync(recordingOf(name), gzipSync(linesOf(history), { level: 9 }))
     }
+    return true
   },
   { allowPositionals: true }
 )

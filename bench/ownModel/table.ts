@@ -15,12 +15,18 @@ const ratioOf = (name: string, theirs: Time, ours: Time): Case | undefined =>
     : undefined
 
 /** Only the cases that Porcupine decides count, so that its time limit cannot raise the mean. */
+const counted = (all: ReadonlyArray<Case>): ReadonlyArray<Case> => all.filter(({ isLowerBound }) => !isLowerBound)
+
+export const geometricMean = (name: string, all: ReadonlyArray<Case>): Case | undefined =>
+  counted(all).length === 0 ? undefined : {
+    name,
+    ratio: Math.exp(mean(counted(all).map((one) => Math.log(one.ratio)))),
+    isUpperBound: all.some((one) => one.isUpperBound)
+  }
+
 const summary = (all: ReadonlyArray<Case>): ReadonlyArray<string> => {
-  const counted = all.filter(({ isLowerBound }) => !isLowerBound)
-  const [worst] = counted.toSorted((a, b) => a.ratio - b.ratio)
-  if (worst === undefined) return ["none", "none"]
-  const ratio = Math.exp(mean(counted.map((one) => Math.log(one.ratio))))
-  return [times({ ratio, isUpperBound: counted.some((one) => one.isUpperBound) }), `${times(worst)} (${worst.name})`]
+  const [worst] = counted(all).toSorted((a, b) => a.ratio - b.ratio)
+  return worst === undefined ? ["none", "none"] : [times(geometricMean("", all)!), `${times(worst)} (${worst.name})`]
 }
 
 export const tableOf = (results: ReadonlyArray<Result>, sides: ReadonlyArray<Pick<Side, "name">>): Table => {

@@ -4,7 +4,7 @@ import { failover } from "./sections/failover.ts"
 import { isolation } from "./sections/isolation.ts"
 import { linearizability } from "./sections/linearizability.ts"
 import { models } from "./sections/models.ts"
-import { ownModel } from "../ownModel/section.ts"
+import { ownModels } from "../ownModel/section.ts"
 import { pipelines } from "./sections/pipelines.ts"
 import { protocols } from "./sections/protocols.ts"
 import { replica } from "./sections/replica.ts"
@@ -26,7 +26,7 @@ export const sections: ReadonlyArray<Section> = [
   models,
   protocols,
   linearizability,
-  ownModel,
+  ...ownModels,
   isolation,
   checks
 ]

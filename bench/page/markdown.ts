@@ -77,13 +77,24 @@ const extremes = (sections: Sections, run: Run): ReadonlyArray<string> => {
   return [cases[0], cases.at(-1)].map((one) => one === undefined ? "not measured" : `**${times(one)}** (${one.name})`)
 }
 
+const meansText = (sections: Sections, run: Run): string => {
+  const means = sections.map(({ name }) => run.outcomes[name]).filter(isMeasured).flatMap(({ table }) =>
+    table.mean ?? []
+  )
+  return means.length === 0 ? "" : `. Means: ${means.map((one) => `**${times(one)}** ${one.name}`).join(", ")}`
+}
+
 export const readmeWith = (readme: string, sections: Sections, run: Run): string => {
   const byRow = Map.groupBy(sections, ({ headline }) => headline?.what)
   const rows = [...byRow].flatMap(([what, shared]) => {
     if (what === undefined) return []
-    const old = readme.split("\n").find((row) => row.startsWith(`| ${what} |`))
+    const old = readme.split("\n").find((row) => row.startsWith(`| ${what} |`) || row.startsWith(`| ${what}. `))
     const isKept = !run.isWhole && !shared.some(({ name }) => isMeasured(run.outcomes[name]))
-    return [isKept && old !== undefined ? old : line([what, shared[0]!.headline!.peer, ...extremes(shared, run)])]
+    return [
+      isKept && old !== undefined
+        ? old
+        : line([what + meansText(shared, run), shared[0]!.headline!.peer, ...extremes(shared, run)])
+    ]
   })
   return fill(
     readme,

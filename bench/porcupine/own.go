@@ -21,6 +21,14 @@ var ownModels = map[string]porcupine.Model{
 	"priorities": typed([]int{}, stepPriorities, slices.Equal[[]int], hashNumbers),
 	"capped":     typed([]int{}, stepCapped, slices.Equal[[]int], hashNumbers),
 	"orders":     typed(article{}, stepOrders, same[article], func(a article) uint64 { return mix(mix(0, a.Stock), a.Version) }),
+	"inbox":      typed([]message{}, stepInbox, slices.Equal[[]message], hashMessages),
+	"pool":       withChoices(stepPool),
+	"cache":      withChoices(stepCache),
+}
+
+type message struct {
+	From string
+	Id   int
 }
 
 type article struct{ Stock, Version int }
@@ -37,6 +45,7 @@ type datum struct {
 		article
 		From, To string
 		Amount   int
+		Id       int
 	}
 }
 
@@ -100,6 +109,17 @@ func typed[S any](init S, step func(S, *ownCall) (bool, any), equal func(S, S) b
 		Equal: func(a, b any) bool { return equal(a.(S), b.(S)) },
 		Hash:  func(state any) uint64 { return hash(state.(S)) },
 	}
+}
+
+// A step returns all possible next states. Each is a sorted set.
+func withChoices(step func([]int, *ownCall) []any) porcupine.Model {
+	model := porcupine.NondeterministicModel{
+		Init:  func() []any { return []any{[]int{}} },
+		Step:  func(state, input, _ any) []any { return step(state.([]int), input.(*ownCall)) },
+		Equal: func(a, b any) bool { return slices.Equal(a.([]int), b.([]int)) },
+		Hash:  func(state any) uint64 { return hashNumbers(state.([]int)) },
+	}
+	return model.ToModel()
 }
 
 func stepRegister(state int, c *ownCall) (bool, any) {
@@ -213,6 +233,67 @@ func stepOrders(state article, c *ownCall) (bool, any) {
 	return true, next
 }
 
+func stepInbox(state []message, c *ownCall) (bool, any) {
+	switch {
+	case c.Op == "send":
+		return true, append(slices.Clip(state), message{c.Value.object.From, c.Value.object.Id})
+	case len(state) == 0:
+		return c.mayReturn(absent), nil
+	case c.Return != nil && state[0] != message{c.Output.object.From, c.Output.object.Id}:
+		return false, nil
+	}
+	return true, state[1:]
+}
+
+func stepPool(state []int, c *ownCall) (next []any) {
+	switch {
+	case c.Op == "add":
+		return []any{withMember(state, c.Value.number)}
+	case c.Op == "size":
+		return keptIf(c.mayReturn(len(state)), state)
+	case len(state) == 0:
+		return keptIf(c.mayReturn(absent), state)
+	}
+	for i, n := range state {
+		if c.mayReturn(n) {
+			next = append(next, withoutItem(state, i))
+		}
+	}
+	return next
+}
+
+func stepCache(state []int, c *ownCall) (next []any) {
+	const cached = 4
+	has := slices.Contains(state, c.Value.number)
+	switch {
+	case c.Op == "has":
+		return keptIf(c.mayReport(has), state)
+	case has || len(state) < cached:
+		return []any{withMember(state, c.Value.number)}
+	}
+	for i := range state {
+		next = append(next, withMember(withoutItem(state, i), c.Value.number))
+	}
+	return next
+}
+
+func keptIf(isAllowed bool, state []int) []any {
+	if !isAllowed {
+		return nil
+	}
+	return []any{state}
+}
+
+func withMember(state []int, n int) []int {
+	i, found := slices.BinarySearch(state, n)
+	if found {
+		return state
+	}
+	return slices.Insert(slices.Clip(state), i, n)
+}
+
+func withoutItem(state []int, i int) []int { return slices.Delete(slices.Clone(state), i, i+1) }
+
 func same[S comparable](a, b S) bool { return a == b }
 
 var seed = maphash.MakeSeed()
@@ -224,6 +305,13 @@ func mix(hash uint64, n int) uint64 { return (hash + uint64(n) + 1) * 0x9e3779b9
 func hashNumbers(numbers []int) (hash uint64) {
 	for _, n := range numbers {
 		hash = mix(hash, n)
+	}
+	return hash
+}
+
+func hashMessages(messages []message) (hash uint64) {
+	for _, m := range messages {
+		hash = mix(hash^hashText(m.From), m.Id)
 	}
 	return hash
 }

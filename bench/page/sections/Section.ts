@@ -18,6 +18,8 @@ export interface Table {
   readonly rows: ReadonlyArray<ReadonlyArray<string>>
   /** The README has the lowest and the highest of these. */
   readonly cases?: ReadonlyArray<Case>
+  /** The README also has this geometric mean, followed by its name. */
+  readonly mean?: Case | undefined
   /** The versions of libraries that the section has used, such as `Porcupine 1.3.1`. */
   readonly versions?: ReadonlyArray<string>
 }

@@ -98,8 +98,9 @@ export class ProgramCalls<State> {
     const result = this.#call(copy.state, x)
     if (copy.hasInstances && !Object.is(this.#hash(state), before))
       this.#refuse(x, "changes an instance of a class in place: return a new one")
-    if (copy.repeatsDate && dates.isSharing)
+    if (copy.repeatsDate && dates.isSharing) {
       for (const [next] of outcomesOf(result)) if (next !== copy.state) dates.noteClones(next)
+    }
     const isChanged = copy.isChanged()
     this.#pureCalls.set(x.op, isChanged ? -Infinity : (this.#pureCalls.get(x.op) ?? 0) + 1)
     // A change that was meant for one outcome would be in all of them.
