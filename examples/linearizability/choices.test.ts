@@ -1,28 +1,18 @@
 import { expect, test } from "vitest"
-import { canonical, checkLinearizable } from "lockstep/linearizability"
-import type { Json, Model } from "lockstep/linearizability"
+import { oneOf, Recorder, sequential } from "lockstep/linearizability"
+import "lockstep/linearizability/vitest"
+import { startQueue } from "./jobQueue.ts"
 
-/** Each possible `[next state, output]`. `take` returns any free seat, or null, and `list` returns all free seats. */
-const outcomes = (free: Array<number>, op: string): Array<[Array<number>, Json]> => {
-  if (op === "list") return [[free, free]]
-  return free.length === 0 ? [[free, null]] : free.map((seat, k) => [free.toSpliced(k, 1), seat])
-}
+const jobs = sequential([] as Array<string>, {
+  enqueue: (ready, job: string) => [[...ready, job].sort(), null],
+  claim: (ready) => ready.length === 0 ? [ready, null] : oneOf(ready, (job) => ready.filter((other) => other !== job))
+})
 
-/** The model's state lists the possible states in sorted order. `canonical` gives equal values the same JSON text. */
-const seats: Model<Array<string>> = {
-  name: "seats",
-  init: [canonical([1, 2])],
-  step: (states, x) => {
-    const next = states.flatMap((state) => outcomes(JSON.parse(state), x.op))
-      .filter(([, output]) => x.return === null || canonical(output) === canonical(x.output))
-      .map(([state]) => canonical(state))
-    return next.length === 0 ? undefined : [...new Set(next)].sort()
-  }
-}
-
-test("a call that timed out may have taken either seat, but not both", () => {
-  const timedOut = { client: 1, op: "take", key: "hall", value: null, call: 0, return: null, output: null }
-  const list = { client: 2, op: "list", key: "hall", value: null, call: 10, return: 20 }
-  const verdicts = [[1], [2], []].map((output) => checkLinearizable([timedOut, { ...list, output }], seats).verdict)
-  expect(verdicts).toEqual(["ok", "ok", "illegal"])
+test.for([false, true])("two workers claim the same job only with the race: %s", async (hasRace) => {
+  const recorder = new Recorder()
+  const client = recorder.client(jobs, startQueue({ hasRace }))
+  await Promise.all([client.enqueue("mail"), client.enqueue("backup")])
+  await Promise.all([client.claim(), client.claim()])
+  if (hasRace) expect(recorder.history()).not.toBeLinearizable(jobs)
+  else expect(recorder.history()).toBeLinearizable(jobs)
 })

@@ -1,5 +1,5 @@
 // package.slow.test.ts runs and type-checks this file in projects with each supported version of vitest.
-import { kv, Recorder, sequential } from "lockstep/linearizability"
+import { kv, oneOf, Recorder, sequential } from "lockstep/linearizability"
 import "lockstep/linearizability/vitest"
 import { explore } from "lockstep/protocol"
 import "lockstep/protocol/vitest"
@@ -42,6 +42,24 @@ test("a sequential model gives the recorder its operations and their types", asy
   await client.add("2")
   // @ts-expect-error The next state has another type.
   sequential(0, { add: (state) => [`${state}`, null] })
+})
+
+test("oneOf keeps those types", async () => {
+  const jobs = sequential(["a"], {
+    claim: (ready) =>
+      ready.length === 0 ? [ready, null] : oneOf(ready, (job) => ready.filter((other) => other !== job)),
+    evict: (ready) => oneOf(ready.map((_, k) => [ready.toSpliced(k, 1), null]))
+  })
+  const recorder = new Recorder()
+  const job: string | null = await recorder.client(jobs, { claim: async () => "a", evict: async () => {} }).claim()
+  expect(job).toBe("a")
+  expect(recorder.history()).toBeLinearizable(jobs)
+  // @ts-expect-error The output has another type.
+  recorder.client(jobs, { claim: async () => 1, evict: async () => {} })
+  // @ts-expect-error The next state has another type.
+  sequential(0, { take: () => oneOf([1, 2], () => "state") })
+  // @ts-expect-error These are no pairs.
+  sequential(0, { take: () => oneOf([1, 2]) })
 })
 
 test("toHold passes and fails", async () => {

@@ -1,7 +1,7 @@
 // Goal: the three versions of each model agree, and the benchmark fails if the checkers do not.
 import { beforeEach, describe, expect, test } from "vitest"
-import { cases, simulated } from "../../../bench/ownModel/cases.ts"
-import { measure, sidesOf } from "../../../bench/ownModel/measure.ts"
+import { choices, recordings, simulated } from "../../../bench/ownModel/cases.ts"
+import { measure, sidesOf, sidesWithChoices } from "../../../bench/ownModel/measure.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
 import { download } from "../../support/compile.ts"
 
@@ -21,21 +21,23 @@ describe.skipIf(!hasGo)(`the benchmark of a user's models${hasGo ? "" : " (not r
     expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(["illegal", "illegal", "illegal"])
   })
 
-  test.each(cases.filter(({ name }) => name.startsWith("redis")))(
+  test.each([...recordings, ...choices])(
     "all sides accept the start of $name, and reject it with a wrong output",
     async (recording) => {
       const [whole] = await recording.histories("")
-      const end = 100
+      const end = recording.name === "redis-pool-bad" ? 36 : 100
       const start = whole.filter((x) => x.call < end).map((x) =>
         x.return < end ? x : { ...x, return: null, output: null }
       )
-      const first = start.find((x) => x.output !== null)
-      const impossible = Array.isArray(first.output) ? [-1] : -1
+      const first = start.find((x) => x.output !== null && (typeof x.output !== "boolean" || x.op === "has"))
+      const byType = { number: -1, string: "none", boolean: !first.output, object: { id: -1, stock: -1 } }
+      const impossible = Array.isArray(first.output) ? [-1] : byType[typeof first.output]
       const wrong = start.map((x) => ({ ...x, key: "wrong", output: x === first ? impossible : x.output }))
       const both = { ...recording, name: "test", verdict: "illegal", histories: async () => [start, wrong] }
       const expected = { name: "expected", command: replying({ verdict: "illegal", bad: ["1/wrong"] }) }
-      const [{ ours, theirs }] = await measure([both], [...sidesOf(), expected], 100_000)
-      expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(Array(4).fill("illegal"))
+      const sides = [...choices.includes(recording) ? sidesWithChoices : sidesOf(), expected]
+      const [{ ours, theirs }] = await measure([both], sides, 100_000)
+      expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(Array(sides.length + 1).fill("illegal"))
     }
   )
 

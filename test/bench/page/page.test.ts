@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { cases } from "../../../bench/ownModel/cases.ts"
-import { inWords } from "../../../bench/ownModel/section.ts"
+import { groups, inWords } from "../../../bench/ownModel/section.ts"
 import { pageWith, readmeWith } from "../../../bench/page/markdown.ts"
 import { plan } from "../../../bench/page/Run.ts"
 import type { Measured, Outcome, Run } from "../../../bench/page/Run.ts"
@@ -58,6 +57,13 @@ describe("the writer", () => {
     )
   })
 
+  test("names the means of a row, and keeps them after a run of other sections", () => {
+    const withMean = { ...measured, table: { ...measured.table, mean: { name: "recorded", ratio: 0.5 } } }
+    const readme = readmeWith(marked("headlines"), four, { ...run, outcomes: { a: withMean } })
+    expect(readme).toContain("| a. Means: **0.50×** recorded | etcd |")
+    expect(readmeWith(readme, four, { ...run, isWhole: false, outcomes: {} })).toBe(readme)
+  })
+
   test.each(["writes", "slow-disk", "watches", "transactions"])("the headline of writes includes %s", (name) => {
     const rowWith = (outcome: Outcome): string | undefined => {
       const outcomes = { ...Object.fromEntries(sections.map((one) => [one.name, measured])), [name]: outcome }
@@ -101,13 +107,17 @@ test("the README describes its cases in words, and stays under 900 words with th
     page.split(`<!-- bench: ${section} -->`)[1]!.split("<!--")[0]!.match(/(?<=^\| )[^|]+(?= \|)/gm)?.slice(1) ?? []
   const outcomes = Object.fromEntries(sections.map(({ headline, name: section }) => {
     // The page names a model with one word, and the README with up to two.
-    const all = section === "own-model" ? cases.map(inWords) : namesOn(section).map((x) => x.replace(/^`/, "the "))
+    const group = groups.find(({ name }) => name === section)
+    const all = group?.cases.map(inWords) ?? namesOn(section).map((x) => x.replace(/^`/, "the "))
     const isLowerBound = headline?.peer === "Porcupine"
     const both = all.flatMap((name) => {
       const length = wordsIn(`${headline?.setting ?? ""} ${name}`)
       return [length, 1 / length].map((ratio) => ({ name, ratio, isLowerBound }))
     })
-    return [section, { ...measured, table: { ...measured.table, cases: both } }]
+    return [section, {
+      ...measured,
+      table: { ...measured.table, cases: both, mean: group && { name: group.label, ratio: 1 } }
+    }]
   }))
   expect(wordsIn(readmeWith(readme, sections, { ...run, outcomes }))).toBeLessThan(900)
 })

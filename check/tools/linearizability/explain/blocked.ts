@@ -3,7 +3,6 @@
 import type { Model } from "../history/Model.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Part, Procedure } from "../history/Procedure.ts"
-import { withWork } from "../procedures/work.ts"
 import type { Allowance } from "./allowance.ts"
 import { decidePrefix } from "./decidePrefix.ts"
 import type { FoundInPrefix } from "./decidePrefix.ts"
@@ -45,7 +44,7 @@ export const findBlocked = (
   let illegal = known.length
   let needsReplies = false
   const decide = (count: number, work: number): FoundInPrefix =>
-    decidePrefix(model, procedure, part, withWork(budget, work), count === 0 ? -1 : returns[known[count - 1]!]!)
+    decidePrefix(model, procedure, part, budget, work, count === 0 ? -1 : returns[known[count - 1]!]!)
   let work = 2 * allowance.search
 
   /** Bisects above `low`, in strides that double. After an undecided prefix, it tries only shorter or only longer ones. */

@@ -36,6 +36,8 @@ export class ProgramCalls<State> {
   /** For each operation, the calls that have left their copy alone. One change in place makes that -Infinity. */
   readonly #pureCalls = new Map<string, number>()
   readonly #contents: Contents
+  /** A call that has left a change in a state. Other states may share the changed part, so no later call counts. */
+  #corrupting: Operation | undefined
   /** The latest copy, if it is unchanged: a search tries several calls in one state. */
   #spare: Copy<State> | undefined
 
@@ -67,7 +69,9 @@ export class ProgramCalls<State> {
   #callSafely(state: State, x: Operation): Result<State> {
     if (typeof state !== "object" || state === null) return this.#call(state, x)
     const isPure = (this.#pureCalls.get(x.op) ?? 0) >= CALLS_ON_COPIES
-    return (isPure ? this.#callOnOriginal(state, x) : undefined) ?? this.#callOnCopy(state, x)
+    const result = isPure ? this.#callOnOriginal(state, x) : undefined
+    if (this.#corrupting !== undefined) this.#refuse(this.#corrupting, "changes its state in place and freezes it")
+    return result ?? this.#callOnCopy(state, x)
   }
 
   /** The result is `undefined` if the call needs a copy. */
@@ -83,7 +87,7 @@ export class ProgramCalls<State> {
     } catch {
       // The call on the copy throws again.
     }
-    if (contents.isChanged() && !contents.restore()) this.#refuse(x, "changes its state in place and freezes it")
+    if (contents.isChanged() && !contents.restore()) this.#corrupting ??= x
     return undefined
   }
 

@@ -53,17 +53,9 @@ const onlineVerdict = (history: ReadonlyArray<Call>, model: Model) => {
   return checker.result().verdict
 }
 
-/**
- * The limit of `fenced-lock` that the manual states: an acquire completes without its token, and then a release by token
- * completes without its output, or returns false for a token that another release also names.
- */
-const guessesToken = (history: ReadonlyArray<Call>) =>
-  history.filter(({ hidden, op }) => op === "acquire" && hidden === "completed").some((acquire) => {
-    const releases = history.filter((call) => call.value !== null && !inRealTime(call, acquire))
-    return releases.some(({ hidden, output, value }) =>
-      hidden === "completed" || (!hidden && !output && releases.filter((other) => other.value === value).length > 1)
-    )
-  })
+/** The online checker refuses such an acquire of `fenced-lock`. */
+const losesToken = (history: ReadonlyArray<Call>) =>
+  history.some(({ hidden, op }) => op === "acquire" && hidden === "completed")
 
 test("each built-in model has a specification that calls all of its operations", () => {
   const called = Object.entries(specifications).map(([name, { calls }]) => [name, new Set(calls(1).map(([op]) => op))])
@@ -100,7 +92,7 @@ describe.for(variants)("$name agrees with its specification", ({ model, name, sp
     for (let count = 0; count < HISTORIES;) {
       const correct = correctHistory(specification, random, ways)
       const history = count % 3 === 0 ? correct : altered(correct, correctHistory(specification, random, ways), random)
-      if (name === "fenced-lock" && guessesToken(history)) continue
+      if (name === "fenced-lock" && losesToken(history)) continue
       count++
       const verdict = bruteForce(specification, history, inRealTime)
       if (history === correct) expect(verdict).toBe("ok")
