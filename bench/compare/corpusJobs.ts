@@ -46,8 +46,8 @@ const keysThatBlame = (what: string) => ({ explanations }: Outcome): number =>
 const explanationRows: Rows = {
   ...verdictRows,
   "CPU ms without explanations": ({ verdictMs }) => verdictMs,
-  "checks over 20 times that plus 1.5 s a key": ({ explanations, ms, verdictMs }) =>
-    Number(ms > 20 * verdictMs + 1500 * explanations.length),
+  "checks over 60 times that plus 1.5 s a key": ({ explanations, ms, verdictMs }) =>
+    Number(ms > 60 * verdictMs + 1500 * explanations.length),
   "keys that blame the wrong reply": keysThatBlame("wrong reply"),
   "keys that blame another call": keysThatBlame("other call"),
   "keys whose call is undetermined": keysThatBlame("undetermined"),

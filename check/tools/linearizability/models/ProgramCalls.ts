@@ -79,7 +79,8 @@ export class ProgramCalls<State> {
     const contents = this.#contents
     // A search tries several calls in one state.
     if (contents.state !== state) contents.list(state)
-    if (!contents.isRestorable()) return undefined
+    // The next states will be alike, and each list of them would be wasted.
+    if (!contents.isRestorable()) return void this.#pureCalls.set(x.op, 0)
     if (this.#identity.isFailedBy(state, contents, x)) this.#refuse(x, BY_IDENTITY)
     try {
       const result = this.#call(state, x)
