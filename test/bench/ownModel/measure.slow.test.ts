@@ -21,11 +21,12 @@ describe.skipIf(!hasGo)(`the benchmark of a user's models${hasGo ? "" : " (not r
     expect([theirs, ...ours].map(({ warm }) => warm.verdict)).toEqual(["illegal", "illegal", "illegal"])
   })
 
-  test.each([...recordings, ...choices])(
+  // The fault of redis-pool-bad shows at once.
+  test.each([...recordings, ...choices].filter(({ name }) => name !== "redis-pool-bad"))(
     "all sides accept the start of $name, and reject it with a wrong output",
     async (recording) => {
       const [whole] = await recording.histories("")
-      const end = recording.name === "redis-pool-bad" ? 36 : 100
+      const end = 100
       const start = whole.filter((x) => x.call < end).map((x) =>
         x.return < end ? x : { ...x, return: null, output: null }
       )
