@@ -254,6 +254,56 @@ RestartKeeps ==
                        !.snapshot = before.snapshot, !.commitIndex = before.log.lastIncludedIndex,
                        !.lastApplied = before.log.lastIncludedIndex, !.leaderContact = HasLeases(before)]))]_vars
 
+\* The log of `after` is that of `before`, and then these values as commands of its term.
+appends(before, values, after) ==
+  LET last == lastIndex(before.log)
+  IN /\ after.log.lastIncludedIndex = before.log.lastIncludedIndex
+     /\ lastIndex(after.log) = last + Len(values)
+     /\ \A k \in before.log.lastIncludedIndex + 1 .. last : entryAt(after.log, k) = entryAt(before.log, k)
+     /\ \A n \in DOMAIN values :
+          entryAt(after.log, last + n) = [term |-> before.currentTerm, type |-> "command", value |-> values[n]]
+
+\* The log has this entry at index k.
+hasAt(log, k, entry) == log.lastIncludedIndex < k /\ k <= lastIndex(log) /\ entryAt(log, k) = entry
+
+\* The message has this entry for index k.
+carries(m, k, entry) ==
+  m.type = "AppendEntriesRequest" /\ k - m.prevLogIndex \in DOMAIN m.entries /\ m.entries[k - m.prevLogIndex] = entry
+
+\* Each command of `after` stood at its index before, or has come for that index in one of these messages.
+inventsNothing(before, received, after) ==
+  \A k \in after.log.lastIncludedIndex + 1 .. lastIndex(after.log) :
+    LET entry == entryAt(after.log, k)
+    IN entry.type = "command" => hasAt(before.log, k, entry) \/ \E m \in received : carries(m, k, entry)
+
+\* The entries of an AppendEntries are those of the log of s.
+isFromLog(m, s) ==
+  m.type = "AppendEntriesRequest" => \A n \in DOMAIN m.entries : hasAt(s.log, m.prevLogIndex + n, m.entries[n])
+
+\* Validity: a client has submitted each command in a log. A request appends its values once and in order, and every other
+\* step only copies commands. A property cannot see the values of a step, so it tries each batch that leads to this log.
+Validity ==
+  [][/\ \A i \in Server : servers'[i].log # servers[i].log =>
+          IF left'.requests = left.requests
+          THEN inventsNothing(servers[i], Matching(messages, [dest |-> i]), servers'[i])
+          ELSE \A values \in Batches : \A step \in ClientRequest(servers[i], values) :
+                 step.server.log = servers'[i].log => appends(servers[i], values, servers'[i])
+     /\ left'.requests # left.requests => \E i \in Server : servers'[i].log # servers[i].log
+     /\ \A m \in sent : isFromLog(m, servers'[m.source])]_vars
+
+\* The state machine gets each entry: only a snapshot lets lastApplied skip one (Fig2.A1).
+AppliesEachEntry ==
+  [][~ ApplyAlone \/ changes(LAMBDA before, after :
+       after.lastApplied <= before.lastApplied + 1 \/ after.lastApplied = after.log.lastIncludedIndex)]_vars
+
+\* Each passed CheckQuorum needs replies since the previous one: two checks in a row depose a leader that is no majority alone
+\* (diss. 6.2). A check that wrongly changes nothing is no step, so the property takes both checks itself.
+ChecksNeedReplies ==
+  [][~ Settings.checkQuorum \/ changes(LAMBDA before, after :
+       LET checked(s) == IF CheckQuorum(s) = None THEN {s} ELSE {step.server : step \in CheckQuorum(s)}
+       IN \A once \in checked(after) : \A twice \in checked(once) :
+            twice.role = "leader" => areMajority({after.id}, InForce(after)))]_vars
+
 (* Refinement: Raft implements one log of values that only grows, of which each server has learnt a prefix: what its  *)
 (* snapshot stands for, and its own log holds up to its commitIndex. (The state machine remembers every value.)       *)
 

@@ -117,17 +117,17 @@ export const Batches = (bounds: Bounds): ReadonlyArray<ReadonlyArray<string>> =>
 
 const steps = (step: Step | undefined): ReadonlyArray<Step> => step === undefined ? [] : [step]
 
-/** The world's actions: what each is called in spec/World.tla, the budget it uses up, and its steps. */
+/** The world's actions: what each is called in spec/World.tla, the budget it uses up, and its steps. `args` are a client's values. */
 export const Actions: ReadonlyArray<{
   readonly name: string
   readonly spends?: keyof Left
-  readonly steps: (bounds: Bounds, s: Server) => ReadonlyArray<Step>
+  readonly steps: (bounds: Bounds, s: Server) => ReadonlyArray<Step & { readonly args?: ReadonlyArray<string> }>
 }> = [
   { name: "TimeoutAction", steps: (bounds, s) => s.currentTerm < bounds.maxTerm ? steps(Timeout(s)) : [] },
   {
     name: "ClientRequestAction",
     spends: "requests",
-    steps: (bounds, s) => Batches(bounds).flatMap((values) => steps(ClientRequest(s, values)))
+    steps: (bounds, s) => Batches(bounds).flatMap((args) => steps(ClientRequest(s, args)).map((step) => ({ ...step, args })))
   },
   {
     name: "HeartbeatTimeoutAction",

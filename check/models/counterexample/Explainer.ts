@@ -8,6 +8,8 @@ export interface Step<W> extends Transition<W> {
   readonly alone?: W
   /** The messages that the step sends, in a layer whose network is outside `W`. */
   readonly sends?: ReadonlyArray<unknown>
+  /** The input of the action, such as a client's values. */
+  readonly args?: unknown
 }
 
 /** A counterexample. Without any step, `before` and `after` are both the first state. */

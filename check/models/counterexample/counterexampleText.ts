@@ -34,7 +34,7 @@ const edgesOf = (spec: ModelSpec, worlds: ReadonlyArray<AnyWorld>, property?: st
 const stepOf = ({ from, step, to }: Edge): Step<unknown> =>
   step === undefined
     ? { action: "", of: "", before: from.actors[0], after: to.actors[0] }
-    : { ...transitionOf(step), alone: step.alone, sends: step.sends }
+    : { ...transitionOf(step), alone: step.alone, sends: step.sends, args: step.args }
 
 const runOf = (first: AnyWorld, edges: ReadonlyArray<Edge>): Run<unknown> => {
   const steps = edges.map(stepOf)

@@ -75,7 +75,9 @@ const receiving = (model: AnyModel) => ({ action, after, before, of }: Step<Netw
   return message && `${of} receives the message ${messageText(message)}`
 }
 
-type StepFault = (before: Server, after: Server) => Sentences
+type StepFault = (before: Server, after: Server, args?: unknown) => Sentences | undefined
+
+const quoted = (values: ReadonlyArray<string>): string => values.map((value) => `“${value}”`).join(", ") || "nothing"
 
 /** What a step of one server has done wrong, by property. */
 const stepFaults: Readonly<Record<string, StepFault>> = {
@@ -92,6 +94,20 @@ const stepFaults: Readonly<Record<string, StepFault>> = {
     (["commitIndex", "lastApplied"] as const).map((name) =>
       after[name] < before[name] && `${after.id} lowers its ${name} from ${before[name]} to ${after[name]}`
     ),
+  Validity: (before, after, args) =>
+    args === undefined ? undefined : [
+      `A client submits ${quoted(args as ReadonlyArray<string>)}, and ${after.id} appends ${
+        quoted(requested({ before, after }))
+      }`
+    ],
+  AppliesEachEntry: (before, { id, lastApplied }) => [
+    `${id} raises its lastApplied from ${before.lastApplied} to ${lastApplied} in one step, and so skips entry ${
+      before.lastApplied + 1
+    }`
+  ],
+  ChecksNeedReplies: (_, { id }) => [
+    `If ${id} is cut off now, it stays the leader after two checks of its quorum, although no reply comes between them`
+  ],
   MatchMonotone: (before, { id, matchIndex }) =>
     Object.entries(before.matchIndex).map(([j, match]) => {
       const now = matchIndex[j]
@@ -102,15 +118,15 @@ const stepFaults: Readonly<Record<string, StepFault>> = {
 
 /** A property without a sentence of its own gets all that the last step has done. */
 const stepFault = (name: string) => (run: Run<unknown>): Sentences => {
-  const { after, before, sends = [] } = run as Run<Server>
-  return stepFaults[name]?.(before, after) ?? [
+  const { after, args, before, sends = [] } = run as Run<Server>
+  return stepFaults[name]?.(before, after, args) ?? [
     `The property fails in the last step, in which ${stateLine(before)} becomes ${stateLine(after)}`,
     ...sends.map((m) => `That step sends ${messageText(m as Message)}`)
   ]
 }
 
 const ofActingServer = (name: string) => ({ after, before, of }: Run<Networked>): Sentences =>
-  stepFaults[name]!(before.servers[of]!, after.servers[of]!)
+  stepFaults[name]!(before.servers[of]!, after.servers[of]!)!
 
 export const raftExplainer: Explainer<unknown> = {
   faults: {

@@ -61,9 +61,9 @@ export const raftModel = (spec: RaftSpec): RaftModel => {
   const position = new Map(ids.map((id, n) => [id, n]))
   const { cluster, underWay } = rootOf(spec)
   const addressed = addressingOf(spec)
-  const outcome = (step: Step) => {
+  const outcome = (step: Step & { readonly args?: unknown }) => {
     const { sends, server } = addressed.result(step)
-    return { actor: Settle(bounds, server), sends }
+    return { actor: Settle(bounds, server), sends, args: step.args }
   }
   return {
     name: spec.name,

@@ -77,6 +77,8 @@ const theorems: Readonly<Record<string, string>> = {
     + "assumes.",
   fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
     + "image of the applied log.",
+  validity: "Validity holds: a client has submitted each command in a log, and a request appends its commands once, "
+    + "in order.",
   tail: "These theorems also hold if leaders send entries while they save them, and a crash loses those entries, as "
     + "spec/proof/Tails.tla describes.",
   lease: "LeasesAreFresh holds: while a leader has a lease, no later term has a leader, so a read at its commit index "

@@ -3,6 +3,7 @@ import type { Message } from "../../../src/raft/Message.ts"
 import { entriesFrom, lastIndex } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import { Actions } from "../../../src/raft/World.ts"
+import type { LocalStep } from "../../tools/explorer/Model.ts"
 
 /** A record, so that none is forgotten. */
 const types: Readonly<Record<Message["type"], true>> = {
@@ -25,6 +26,7 @@ export const worldActions: ReadonlyArray<string> = [
   ...messageTypes.map((type) => `Receive${type}`)
 ]
 
-/** What clients have asked for with a ClientRequestAction: the leader's last entries then. */
-export const requested = (before: Server, after: Server): ReadonlyArray<string> =>
-  entriesFrom(after.log, lastIndex(before.log) + 1, lastIndex(after.log)).map(({ value }) => value)
+/** What clients have asked for with a ClientRequestAction. A real server reports no arguments, so its new entries stand for them. */
+export const requested = ({ after, args, before }: Pick<LocalStep<Server, Message>, "after" | "args" | "before">): ReadonlyArray<string> =>
+  args as ReadonlyArray<string> | undefined
+    ?? entriesFrom(after.log, lastIndex(before.log) + 1, lastIndex(after.log)).map(({ value }) => value)

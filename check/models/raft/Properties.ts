@@ -6,6 +6,7 @@ import type { Predicate } from "../../tools/explorer/Model.ts"
 import { HasLeases } from "../../../src/raft/Election.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import { Confirmed } from "../../../src/raft/Read.ts"
+import { CheckQuorum } from "../../../src/raft/Replication.ts"
 import { configurationOf, entryAt, InForce, lastIndex, lastTerm, Members, Peers, Size, sizeOf, termAt } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import { Fold } from "../../../src/raft/World.ts"
@@ -13,6 +14,7 @@ import type { Ghost } from "../../../src/raft/World.ts"
 import { areMajority, configurationProperties, sameConfiguration, samePieces } from "./MembershipProperties.ts"
 import { sameEntry } from "./Entry.ts"
 import { firstDifference } from "./Log.ts"
+import { isValid } from "./validity.ts"
 
 type Property = Predicate<Server, Message, Ghost>
 
@@ -363,6 +365,24 @@ const RestartKeeps: Property = {
       && fitsItsRole(after))
 }
 
+const Validity: Property = { name: "Validity", reads: "step", holds: isValid }
+
+const AppliesEachEntry: Property = {
+  name: "AppliesEachEntry",
+  reads: "step",
+  holds: ({ label, before, after }) => label !== "ApplyAction" || after.lastApplied <= before.lastApplied + 1
+}
+
+const checked = (s: Server): Server => CheckQuorum(s)?.server ?? s
+
+const ChecksNeedReplies: Property = {
+  name: "ChecksNeedReplies",
+  reads: "step",
+  holds: ({ after }) =>
+    after.role !== "leader" || !after.settings.checkQuorum || checked(checked(after)).role !== "leader"
+    || areMajority([after.id], InForce(after))
+}
+
 /** Invariants, in the order of spec/Properties.tla. */
 export const stateProperties: ReadonlyArray<Property> = [
   ElectionSafety,
@@ -397,5 +417,8 @@ export const stepProperties: ReadonlyArray<Property> = [
   SnapshotWhenLogLacks,
   InstallKeepsSuffix,
   BatchIsBounded,
-  RestartKeeps
+  RestartKeeps,
+  Validity,
+  AppliesEachEntry,
+  ChecksNeedReplies
 ]

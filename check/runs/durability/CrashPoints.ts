@@ -220,10 +220,10 @@ class Enumeration {
   }
 
   /** A step by numbers, once its properties have been found to hold. */
-  #local(label: string, s: number, message: Message | undefined, given: Step, spends: keyof Left | undefined): Local {
+  #local(label: string, s: number, message: Message | undefined, given: Step & { readonly args?: unknown }, spends: keyof Left | undefined): Local {
     const step = this.#sendWhileSaving ? Uncounted(this.#servers.values[s]!, given) : given
     const server = Settle(this.#bounds, step.server)
-    this.#checkStep(label, this.#servers.values[s]!, message, server, step.sends)
+    this.#checkStep(label, this.#servers.values[s]!, message, server, step.sends, given.args)
     return {
       server: this.#number(this.#servers, server),
       sends: step.sends.map((m) => this.#message(m)),
@@ -234,9 +234,9 @@ class Enumeration {
     }
   }
 
-  #checkStep(label: string, before: Server, message: Message | undefined, after: Server, sends: ReadonlyArray<Message>): void {
+  #checkStep(label: string, before: Server, message: Message | undefined, after: Server, sends: ReadonlyArray<Message>, args?: unknown): void {
     for (const p of stepProperties) {
-      if (p.reads === "step" && !p.holds({ label, before, message, after, sends })) throw new Violated(p.name, { label, before, message, after })
+      if (p.reads === "step" && !p.holds({ label, args, before, message, after, sends })) throw new Violated(p.name, { label, before, message, after })
     }
   }
 

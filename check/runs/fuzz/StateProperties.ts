@@ -42,9 +42,10 @@ export const violatedNow = (cluster: Known): ReadonlyArray<string> => {
 
 /** The first step property that the step violates. */
 export const violatedByStep = (cluster: Known, { taken }: Change): string | undefined => {
-  const { action: label, before, consumed, step } = taken
+  const { action: label, args, before, consumed, step } = taken
   const local = {
     label,
+    args,
     before,
     message: consumed === undefined ? undefined : cluster.sent[consumed]!,
     after: step.server,

@@ -21,7 +21,7 @@ export const headerOf = (
 export const lineOf = (
   node: ServerId,
   number: number,
-  { action, before, step, uncounted }: Pick<Taken, "action" | "before" | "step" | "uncounted">,
+  { action, args, before, step, uncounted }: Pick<Taken, "action" | "args" | "before" | "step" | "uncounted">,
   consumed: Line["consumed"],
   whole: boolean
 ): Line => ({
@@ -29,7 +29,7 @@ export const lineOf = (
   number,
   action,
   ...(uncounted ? { uncounted } : {}),
-  ...(action === "ClientRequestAction" ? { values: requested(before, step.server) } : {}),
+  ...(action === "ClientRequestAction" ? { values: requested({ after: step.server, args, before }) } : {}),
   ...(consumed === undefined ? {} : { consumed }),
   sends: step.sends,
   resetElectionTimer: step.resetElectionTimer,

@@ -54,6 +54,7 @@ export const sendWidth = 2
 
 interface Step<Actor, Message> {
   readonly label: string
+  readonly args: unknown
   readonly position: number
   /** Numbers of the actor's states before and after. */
   readonly before: number
@@ -285,8 +286,9 @@ export class Locals<A, M, G> {
 
   /** A step as properties see it; only of one that isn't a crash. */
   localStep(step: number): LocalStep<A, M> {
-    const { after, before, label, message, sends } = this.steps[step]!
-    return Object.freeze({ label, before: this.actorState(before), message, after: this.actorState(after), sends })
+    const { after, args, before, label, message, sends } = this.steps[step]!
+    const local = { label, before: this.actorState(before), message, after: this.actorState(after), sends }
+    return Object.freeze(args === undefined ? local : { ...local, args })
   }
 
   /** Numbers of the messages that are pending in a cell. */
@@ -499,11 +501,13 @@ export class Locals<A, M, G> {
     const position = this.actors.values[before]![0]
     let crash: Crash | undefined
     let after = before
+    let args: unknown
     const sends = this.model.actors.map((): Array<number> => [])
     const sent: Array<M> = []
     try {
       const outcome = result()
       after = this.actorId(position, outcome.actor)
+      args = outcome.args
       for (const message of outcome.sends) {
         const id = this.messageId(message)
         sends[this.destinations.items[id]!]!.push(id)
@@ -513,7 +517,7 @@ export class Locals<A, M, G> {
       crash = error instanceof Crash ? error : new Crash(label, error)
     }
     const step = this.steps.length
-    this.steps.push({ label, position, before, after, message, sends: this.freezes ? Object.freeze(sent) : sent, crash })
+    this.steps.push({ label, args, position, before, after, message, sends: this.freezes ? Object.freeze(sent) : sent, crash })
     const firstSend = this.sendFields.length
     sends.forEach((list, to) => {
       if (list.length === 0) return

@@ -14,6 +14,8 @@ export const changedInPlace = "a model must not change a value in place; return 
 export interface Outcome<Actor, Message> {
   readonly actor: Actor
   readonly sends: ReadonlyArray<Message>
+  /** The input of an action, such as a client's values. It is no part of the state, and only step properties see it. */
+  readonly args?: unknown
 }
 
 /** Something an actor does of its own accord: a timeout, a request by a client, a crash. */
@@ -39,6 +41,7 @@ export interface World<Actor, Message, Ghost> {
 /** One local step, as step properties see it. `message` is the one consumed, if any. */
 export interface LocalStep<Actor, Message> {
   readonly label: string
+  readonly args?: unknown
   readonly before: Actor
   readonly message: Message | undefined
   readonly after: Actor

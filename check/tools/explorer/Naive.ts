@@ -22,7 +22,7 @@ export const successors = <A, M, G>(model: Model<A, M, G>, world: World<A, M, G>
     const before = world.actors[actor]!
     found.push({
       actor,
-      step: { label, before, message, after: outcome.actor, sends: outcome.sends },
+      step: { label, ...outcome.args !== undefined && { args: outcome.args }, before, message, after: outcome.actor, sends: outcome.sends },
       world: settled(model, {
         actors: world.actors.with(actor, outcome.actor),
         messages: [...world.messages, ...outcome.sends],

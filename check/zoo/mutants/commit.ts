@@ -64,5 +64,13 @@ export const commitMutants: ReadonlyArray<Mutant> = [
     ],
     spec: [{ file: specCommit, from: "IF s.lastApplied >= s.commitIndex", to: "IF s.lastApplied >= lastIndex(s.log)" }],
     expected: [{ model: "apply", name: "WellFormed" }]
+  },
+  {
+    id: "C14",
+    rule: "Fig2.A1",
+    title: "a server applies only the last of several committed entries",
+    edits: [{ file: commit, from: "lastApplied: s.lastApplied + 1", to: "lastApplied: s.commitIndex" }],
+    spec: [{ file: specCommit, from: "!.lastApplied = @ + 1", to: "!.lastApplied = s.commitIndex" }],
+    expected: [{ model: "read-apply", name: "AppliesEachEntry" }]
   }
 ]

@@ -60,9 +60,9 @@ export const inMinutes: ReadonlyArray<string> = ["E07", "C01", "K01", "X10", "W0
  * progress and of shards is violated by one of them, also in TLC.
  */
 export const inCheck: ReadonlyArray<string> = [
-  ...["E03", "E07", "E17", "E18", "E25", "E27"],
-  ...["R02", "R03", "R04", "R11", "R15", "R18", "F01", "F02", "F03"],
-  ...["C01", "C02", "C03", "C05", "C10"],
+  ...["E03", "E07", "E17", "E18", "E25", "E27", "E29"],
+  ...["R02", "R03", "R04", "R11", "R15", "R18", "R27", "F01", "F02", "F03"],
+  ...["C01", "C02", "C03", "C05", "C10", "C14"],
   ...["S02", "S04", "S08", "S09", "S14", "S15", "P09", "IS3"],
   ...["M03", "M17", "M20", "S05b", "Q01", "Q01b", "Q14", "Q15", "Q18"],
   ...["P01", "P05"],

@@ -85,7 +85,8 @@ export const preVoteMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 6.2",
     title: "CheckQuorum counts a follower as active forever after one reply",
     edits: [{ file: replication, from: "{ server: { ...s, recentActive: [] }, sends", to: "{ server: s, sends" }],
-    expected: [{ model: "zoo-answered", name: "LeaderStepsDown" }]
+    spec: [{ file: specReplication, from: "Step([s EXCEPT !.recentActive = {}], {}, FALSE)", to: "Step(s, {}, FALSE)" }],
+    expected: [{ model: "zoo-answered", name: "ChecksNeedReplies" }]
   },
   {
     id: "E30",

@@ -306,5 +306,13 @@ export const readMutants: ReadonlyArray<Mutant> = [
         + " \\/ IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round}))"
     }],
     expected: [{ model: "zoo-grown-read", name: "ReadsAreFresh" }]
+  },
+  {
+    id: "Q23",
+    rule: "diss. 6.4",
+    title: "a read waits for what the leader has applied, and not for what it has committed",
+    edits: [{ file: read, from: "index: s.commitIndex", to: "index: s.lastApplied" }],
+    spec: [{ file: specRead, from: "index |-> s.commitIndex", to: "index |-> s.lastApplied" }],
+    expected: [{ model: "read-apply", name: "ReadsAreFresh" }]
   }
 ]

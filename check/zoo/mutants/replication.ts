@@ -478,5 +478,21 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: replication, from: "sizeOf(s.log, match + 1, end)", to: "sizeOf(s.log, next, end)" }],
     spec: [{ file: specReplication, from: "sizeOf(s.log, match + 1, end)", to: "sizeOf(s.log, next, end)" }],
     expected: [{ model: "byte-window", name: "FlowIsBounded" }]
+  },
+  {
+    id: "R27",
+    rule: "Fig2.L2",
+    title: "a leader stores an empty command, whatever the client has written",
+    edits: [{ file: replication, from: "type: \"command\", value }", to: "type: \"command\", value: value.slice(0, 0) }" }],
+    spec: [{ file: specReplication, from: "value |-> values[n]", to: "value |-> \"\"" }],
+    expected: [{ model: "one-server", name: "Validity" }]
+  },
+  {
+    id: "R28",
+    rule: "Fig2.L2",
+    title: "a leader appends the commands of a batch in reverse order",
+    edits: [{ file: replication, from: "values.map((value): Entry", to: "values.toReversed().map((value): Entry" }],
+    spec: [{ file: specReplication, from: "value |-> values[n]", to: "value |-> values[Len(values) + 1 - n]" }],
+    expected: [{ model: "one-batch", name: "Validity" }]
   }
 ]

@@ -11,6 +11,9 @@ const Mutant = Schema.Struct({
   id: Schema.String,
   file: Schema.String,
   line: Schema.Number,
+  /** The offsets of the original text in the file. */
+  start: Schema.Number,
+  end: Schema.Number,
   /** The named functions around the mutant, outermost first, joined by dots. */
   within: Schema.String,
   original: Schema.String,
@@ -109,7 +112,7 @@ export const instrument = async (file: string, source: string): Promise<Instrume
     const occurrence = occurrences.get(change) ?? 0
     occurrences.set(change, occurrence + 1)
     const id = digest(change, occurrence).slice(0, 10)
-    mutants.set(number, { id, file, line: location.start.line + 1, within, original, replacement })
+    mutants.set(number, { id, file, line: location.start.line + 1, start, end, within, original, replacement })
   }
   // Stryker numbers the mutants of each file from 0. The switches and the coverage counters get our ids instead.
   const text = content.replaceAll(

@@ -15,6 +15,7 @@ import { shardOnceObligations } from "./shardOnce.ts"
 import { tailObligations, tailOperators } from "./tails.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
+import { validityObligations } from "./validity.ts"
 import { worldObligations } from "./world.ts"
 
 export { abstractActions } from "./abstract.ts"
@@ -50,7 +51,15 @@ export type Part = (typeof parts)[number]
 
 /** Each theorem may use those before it in its part. */
 const theorems: Record<Part, ReadonlyArray<(request: Request) => Iterable<Obligation>>> = {
-  raft: [helperObligations, safety, readObligations, foldObligations, tailObligations, leaseObligations],
+  raft: [
+    helperObligations,
+    safety,
+    readObligations,
+    foldObligations,
+    validityObligations,
+    tailObligations,
+    leaseObligations
+  ],
   sessions: [sessionObligations],
   shards: [migrationObligations, shardOnceObligations, atomicityObligations]
 }

@@ -54,6 +54,8 @@ export type Event =
 export interface Taken {
   /** The world's action in spec/World.tla. */
   readonly action: string
+  /** The values that a client has proposed. */
+  readonly args?: ReadonlyArray<string> | undefined
   readonly server: ServerId
   readonly before: Server
   /** Position in `Cluster.sent` of the message consumed. */
@@ -68,6 +70,7 @@ export interface Taken {
 /** A step in memory, whose record isn't durable yet. */
 interface UnderWay {
   readonly action: string
+  readonly args?: Taken["args"]
   readonly consumed: number | undefined
   readonly step: Step
 }
@@ -203,10 +206,11 @@ export class Cluster {
     }
   }
 
-  #begin(action: string, step: Step | undefined, { cut, unsynced }: Event, consumed?: number): boolean {
+  #begin(action: string, step: Step | undefined, event: Event, consumed?: number): boolean {
+    const { cut, unsynced } = event
     if (step === undefined) return false
     const { id } = step.server
-    const taken: UnderWay = { action, consumed, step }
+    const taken: UnderWay = { action, args: event.type === "propose" ? event.values : undefined, consumed, step }
     if (unsynced !== true) {
       this.#sync(id)
       return this.#take(taken, cut)
@@ -236,7 +240,7 @@ export class Cluster {
   }
 
   /** Carries out the step's effects, or the first `cut` of them. */
-  #take({ action, consumed, step }: UnderWay, cut?: number): boolean {
+  #take({ action, args, consumed, step }: UnderWay, cut?: number): boolean {
     const server = step.server.id
     const before = this.servers.get(server)!
     const firstSent = this.sent.length
@@ -250,7 +254,7 @@ export class Cluster {
     if (cut === 0) return true
     this.servers.set(server, step.server)
     this.ghost = remembered(this.ghost, step.server, action)
-    this.#observe({ action, server, before, consumed, step, firstSent })
+    this.#observe({ action, args, server, before, consumed, step, firstSent })
     return true
   }
 }

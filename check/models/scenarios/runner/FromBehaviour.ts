@@ -37,7 +37,7 @@ export const textOf = <A, M, G>(world: World<A, M, G>): string =>
   canonical({ ...world, messages: [...new Set(world.messages.map(canonical))].sort() })
 
 /** What one of the world's actions is, as an event of a cluster. */
-export const eventOf = (cluster: Cluster, { after, before, label, message, sends }: LocalStep<Server, Message>): Event => {
+export const eventOf = (cluster: Cluster, { after, args, before, label, message, sends }: LocalStep<Server, Message>): Event => {
   if (message !== undefined) {
     const wanted = canonical(message)
     return { type: "deliver", message: cluster.sent.findLastIndex((m) => canonical(m) === wanted) }
@@ -47,7 +47,7 @@ export const eventOf = (cluster: Cluster, { after, before, label, message, sends
     case "TimeoutAction":
       return { type: "timeout", server }
     case "ClientRequestAction":
-      return { type: "propose", server, values: requested(before, after) }
+      return { type: "propose", server, values: requested({ after, args, before }) }
     case "HeartbeatTimeoutAction":
       return { type: "heartbeat", server, ...(after.round === before.round ? {} : { now: after.round }) }
     case "ApplyAction":

@@ -30,11 +30,11 @@ export interface Stuck {
 const most = 1_000_000
 
 const stepsOf = ({ steps }: Course): string =>
-  steps.map(({ after, before, label, message, sends }) =>
+  steps.map(({ after, args, before, label, message, sends }) =>
     toTla({
       action: label,
       server: after.id,
-      values: label === "ClientRequestAction" ? requested(before, after) : [],
+      values: label === "ClientRequestAction" ? requested({ after, args, before }) : [],
       wish: label === "ChangeAction" ? InForce(after) : NoConfiguration,
       to: label === "TransferAction" ? sends[0]!.dest : "",
       messages: message === undefined ? [] : [message],

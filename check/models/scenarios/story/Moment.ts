@@ -46,6 +46,8 @@ export interface RaftEvent {
   readonly replied: ReadonlyArray<number>
   /** Why the server ignored the message or the client's request. */
   readonly ignored?: string
+  /** What a client has asked the server to append. */
+  readonly values?: ReadonlyArray<string>
 }
 
 export interface RaftMoment {

@@ -165,6 +165,7 @@ const afterAct = (parent: RaftMoment, act: TimedAct, command: string, around: Ar
       resetsTimer,
       replied,
       ...client,
+      ...(event.type === "propose" ? { values: event.values } : {}),
       ...delivery,
       ...(steps.length === 0 ? {} : { step: steps.at(-1)! }),
       ...(ignored === undefined ? {} : { ignored })

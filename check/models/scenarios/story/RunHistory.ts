@@ -1,5 +1,5 @@
 /** The history of a run as its clients saw it, for the linearizability checker. Time is the depth of a moment. */
-import { entryAt, lastIndex, termAt } from "../../../../src/raft/Server.ts"
+import { lastIndex, termAt } from "../../../../src/raft/Server.ts"
 import type { Index, ServerId, Term } from "../../../../src/raft/Server.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { pathTo } from "./Moment.ts"
@@ -25,13 +25,12 @@ interface Pending {
 const writesOf = (moment: RaftMoment): ReadonlyArray<Anonymous> => {
   const writes: Array<Anonymous> = []
   let pending: Array<Pending> = []
-  for (const { depth, down, event: { server, type }, internal, parent, servers } of pathTo(moment)) {
+  for (const { depth, down, event: { server, type, values = [] }, parent, servers } of pathTo(moment)) {
     if (server === undefined) continue
     if (type === "propose") {
-      const { currentTerm: term, log } = internal.cluster.memory(server)
-      for (let index = lastIndex(parent!.internal.cluster.memory(server).log) + 1; index <= lastIndex(log); index++) {
-        pending.push({ at: writes.length, server, index, term })
-        const { value } = entryAt(log, index)
+      const { currentTerm: term, log } = parent!.internal.cluster.memory(server)
+      for (const [n, value] of values.entries()) {
+        pending.push({ at: writes.length, server, index: lastIndex(log) + n + 1, term })
         writes.push({ op: "put", key: registerKey, value, call: depth, return: null, output: null })
       }
     }

@@ -23,9 +23,10 @@ export interface Story {
 /** The step that a cluster's observer was told of, at the time it is told. */
 export const stepOf = (
   cluster: Cluster,
-  { action, before, consumed, firstSent, step }: Taken
+  { action, args, before, consumed, firstSent, step }: Taken
 ): LocalStep<Server, Message> => ({
   label: action,
+  ...args && { args },
   before,
   message: consumed === undefined ? undefined : cluster.sent[consumed],
   after: step.server,
@@ -57,10 +58,10 @@ export const sendersOf = (story: Story): ReadonlyArray<number | undefined> => {
 }
 
 /** What happened, in a word or two: the world's action without its suffix, or the message consumed. */
-export const actionWords = ({ after, before, label, message }: LocalStep<Server, Message>): ReadonlyArray<string> => {
+export const actionWords = ({ after, args, before, label, message }: LocalStep<Server, Message>): ReadonlyArray<string> => {
   if (message !== undefined) return [message.type, `${message.source}->${message.dest}`]
   const name = label.replace(/Action$/, "")
-  return name === "ClientRequest" ? [name, requested(before, after).map(brief).join(" ")] : [name]
+  return name === "ClientRequest" ? [name, requested({ after, args, before }).map(brief).join(" ")] : [name]
 }
 
 /** The whole state, in words. */
