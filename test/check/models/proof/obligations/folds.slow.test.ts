@@ -1,10 +1,11 @@
-/** The proofs about snapshots and sessions are not vacuous: the zoo's mutants break them, and opposites fail. */
+/** The proofs about snapshots, validity and sessions are not vacuous: the zoo's mutants break them, and opposites fail. */
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { not } from "../../../../../check/models/proof/logic/index.ts"
 import { foldObligations } from "../../../../../check/models/proof/obligations/folds.ts"
 import { queryOf } from "../../../../../check/models/proof/obligations/index.ts"
 import { sessionObligations } from "../../../../../check/models/proof/obligations/sessions.ts"
+import { validityObligations } from "../../../../../check/models/proof/obligations/validity.ts"
 import { attempt } from "../../../../../check/models/proof/prove.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
@@ -15,7 +16,7 @@ const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.met
 const obligationsOf = (source, wanted, edits = []) => {
   const texts = mutate("planted", edits, read)
   const request = { sources: { read: (path) => texts.get(path) ?? read(path) }, source, wanted }
-  return [...foldObligations(request), ...sessionObligations(request)]
+  return [...foldObligations(request), ...validityObligations(request), ...sessionObligations(request)]
 }
 
 describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
@@ -34,6 +35,8 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     ["IS3", "code", "fold rule ReceiveInstallSnapshotRequest"],
     ["IS2", "code", "fold rule ReceiveInstallSnapshotRequest"],
     ["S06", "spec", "fold rule SnapshotAction"],
+    ["R27", "spec", "validity rule ClientRequestAction"],
+    ["R28", "spec", "validity rule ClientRequestAction"],
     ["K01", "spec", "sessions command / AtMostOnce / SameData"],
     ["K04", "code", "sessions command / OnceInvariant / OneResponse"],
     ["K08", "spec", "sessions command / OnceInvariant / SessionsArePast"]
@@ -49,6 +52,13 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
     ["fold lemma CommittedIsImage", "spec/Properties.tla", "1), committed[k].entry)", "1), committed[1].entry)"]
   ])("%s fails with a bug in %s", async (name, file, from, to) => {
     expect(await survives("spec", name, [{ file, from, to }])).toBe(false)
+  })
+
+  test.each([
+    ["validity rule ClientRequestAction", "src/raft/Replication.ts", `"command", value }`, `"command", value: "z" }`],
+    ["validity rule TimeoutAction", "src/raft/Election.ts", `type: "noop"`, `type: "command"`]
+  ])("%s fails with a bug in %s", async (name, file, from, to) => {
+    expect(await survives("code", name, [{ file, from, to }])).toBe(false)
   })
 
   const executed = "{ ...kv, data: storeMachine(kv, entry.request.operation).data }"
