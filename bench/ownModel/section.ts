@@ -34,7 +34,7 @@ export const groups: ReadonlyArray<Group> = [
   {
     name: "choices",
     seconds: 40,
-    label: "with choices",
+    label: "choices",
     cases: choices,
     quickCase: "redis-pool",
     sides: sidesWithChoices

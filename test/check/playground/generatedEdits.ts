@@ -4,7 +4,7 @@
  */
 import { once } from "node:events"
 import { isMainThread, parentPort, Worker } from "node:worker_threads"
-import { link, tracer } from "../../../check/playground/page/engine/link.ts"
+import { link } from "../../../check/playground/page/engine/link.ts"
 import { compileRules } from "../../../check/playground/page/engine/Rules.ts"
 import { ruleFiles } from "../../../check/playground/ruleFiles.ts"
 import { suiteFor } from "../../../check/playground/search/bugs.ts"
@@ -22,14 +22,20 @@ const editedBy = ({ end, file, replacement, start }) => {
     + data.texts[file].slice(end)
 }
 
+/** The page would go on, in the hope of a counterexample. */
+const report = (explorations) => {
+  const failed = explorations.find(({ status }) => ["unreached", "wrongly ignored"].includes(status))
+  if (failed) throw Object.assign(new Error(`${failed.name}: ${failed.findings.join(" ")}`), { verdict: "failed" })
+  parentPort.postMessage(null)
+}
+
+/** The rules have no probes, which would double the time and find no counterexample. */
 const searched = async (mutant) => {
   try {
-    const { changes, probedCode, texts } = compileRules(data, { edits: { [mutant.file]: editedBy(mutant) } })
-    const probes = tracer()
-    const request = { from: suiteFor(data, texts), changes }
-    return await link(probedCode, probes).runSearch(request, () => parentPort.postMessage(null), probes)
+    const { plainCode, texts } = compileRules(data, { edits: { [mutant.file]: editedBy(mutant) } })
+    return await link(plainCode).runSearch({ from: suiteFor(data, texts) }, report)
   } catch (error) {
-    return { verdict: "error", summary: error.message }
+    return { verdict: error.verdict ?? "error", summary: error.message }
   }
 }
 

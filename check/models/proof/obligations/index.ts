@@ -56,9 +56,9 @@ const theorems: Record<Part, ReadonlyArray<(request: Request) => Iterable<Obliga
     safety,
     readObligations,
     foldObligations,
-    validityObligations,
     tailObligations,
-    leaseObligations
+    leaseObligations,
+    validityObligations
   ],
   sessions: [sessionObligations],
   shards: [migrationObligations, shardOnceObligations, atomicityObligations]
