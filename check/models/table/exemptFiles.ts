@@ -8,7 +8,6 @@ const setUp: ReadonlyArray<string> = [
   "check/models/compare/projectJar.ts",
   "check/tools/protocol/spec/findTlc.ts",
   "check/tools/protocol/spec/jarOf.ts",
-  "check/tools/protocol/spec/setUpTlc.ts",
   "check/tools/tlc/cache.ts",
   "check/tools/tlc/Jar.ts",
   "check/tools/tlc/javaVersion.ts",

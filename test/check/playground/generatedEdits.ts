@@ -13,6 +13,8 @@ import { playgroundData } from "../../support/Playground.ts"
 
 /** An edit may loop for ever. The page then stops it too, because the search reports no progress. */
 const SILENCE_MS = 30_000
+/** An edit may make a model endless, and the page would search it for minutes. */
+const MAX_STATES = 200_000
 
 const data = await playgroundData()
 
@@ -26,6 +28,8 @@ const editedBy = ({ end, file, replacement, start }) => {
 const report = (explorations) => {
   const failed = explorations.find(({ status }) => ["unreached", "wrongly ignored"].includes(status))
   if (failed) throw Object.assign(new Error(`${failed.name}: ${failed.findings.join(" ")}`), { verdict: "failed" })
+  const endless = explorations.find(({ states }) => states > MAX_STATES)
+  if (endless) throw Object.assign(new Error(`${endless.name} has grown too large`), { verdict: "undecided" })
   parentPort.postMessage(null)
 }
 
