@@ -1,5 +1,5 @@
 /** The verdict of a search without a counterexample. The page imports this module, so it imports no rule. */
-import { statesOf } from "./Search.ts"
+import { counted, statesOf } from "./Search.ts"
 import type { Change, Covered, Exploration, Outcome, Request } from "./Search.ts"
 
 type Explorations = ReadonlyArray<Exploration>
@@ -35,14 +35,23 @@ export const stoppedOutcome = (latest: Explorations): Outcome => {
 
 const isPass = ({ isPartial, verdict }: Outcome): boolean => verdict === "exhausted" && isPartial !== true
 
-/** One model of the user's choice misses most bugs, so it does not approve changed rules. */
-export const inOneModel = (outcome: Outcome): Outcome => {
-  if (!isPass(outcome)) return outcome
-  const { explorations } = outcome
-  const summary =
-    `Only the model ${explorations[0]!.name} was checked: there is no violation in ${statesOf(explorations)}. `
-    + "To judge changed rules, search all the small models."
-  return { ...outcome, isPartial: true, summary }
+/** A verdict as the dialog shows it. Only the tone `exhausted` is green. */
+export interface Shown {
+  readonly tone: Outcome["verdict"] | "partial" | "unproved"
+  readonly text: string
+}
+
+/** Small models miss some bugs, and the page has no proof. So changed rules never pass, whatever the search covered. */
+export const shownVerdict = (outcome: Outcome, areRulesChanged: boolean): Shown => {
+  const { explorations, isPartial, summary, verdict } = outcome
+  // The table above the sentence lists the bounds.
+  const text = summary.replace(/these bounds: .*/, "the bounds above.")
+  const tone = isPartial === true ? "partial" : verdict
+  if (verdict !== "exhausted" || !areRulesChanged) return { tone, text }
+  const caveat = "This does not show that the changed rules are safe. lockstep explore also runs the proof."
+  if (isPartial === true) return { tone, text: `${text} ${caveat}` }
+  const searched = `${statesOf(explorations)} of ${counted(explorations.length, "small model")}`
+  return { tone: "unproved", text: `No counterexample was found in ${searched}, within the bounds above. ${caveat}` }
 }
 
 /** Rules do not pass if the user has a run in which they violate an invariant, whatever the models show. */
@@ -63,7 +72,7 @@ const unrunIn = (coverage: ReadonlyArray<Covered>): NonNullable<Outcome["unrun"]
   Object.fromEntries([...Map.groupBy(coverage.filter(({ hasRun }) => !hasRun), ({ file }) => file)]
     .map(([file, rules]) => [file, rules.map(({ name }) => name)]))
 
-/** A search approves the rules only if each of its explorations is `complete`, and each change has run. */
+/** A search is whole only if each of its explorations is `complete`, and each change has run. */
 export const outcomeOf = (
   { changes = [], goal }: Request,
   explorations: Explorations,

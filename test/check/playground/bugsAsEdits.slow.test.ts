@@ -27,10 +27,9 @@ describe("the default search", () => {
     expect(verdict, summary).toBe("found")
   })
 
-  it("passes a harmless edit, and says that the models are small", async () => {
+  it("finds no counterexample for a harmless edit", async () => {
     const { isPartial, summary, verdict } = await searched([reordered])
     expect([verdict, isPartial], summary).toEqual(["exhausted", undefined])
-    expect(summary).toMatch(/^Passed, for small models only/)
   })
 
   it("finds no fault of the correct rules in any model that it adds for a bug", async () => {

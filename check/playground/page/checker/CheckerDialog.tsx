@@ -3,11 +3,12 @@ import { useLayoutEffect, useMemo, useState } from "preact/hooks"
 import { invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { offeredBugs, suiteFor } from "../../search/bugs.ts"
 import { counted } from "../../search/Search.ts"
+import { shownVerdict } from "../../search/verdict.ts"
 import { data } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { CounterexampleStrip } from "./CounterexampleStrip.tsx"
-import { Explorations, Report, SearchProgress, verdictOf, verdictText } from "./Report.tsx"
+import { Explorations, Report, SearchProgress } from "./Report.tsx"
 import type { Question } from "./search.ts"
 import { check, closeChecker, forgetSearch, useChecker } from "./store.ts"
 
@@ -29,6 +30,7 @@ const SearchForm = (): JSX.Element => {
     .filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
   const rules = files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the correct rules"
   const expected = bug?.shownBy.model === name ? bug.shownBy.name : undefined
+  const verdict = outcome && shownVerdict(outcome, files.length > 0 || mutant !== undefined)
   const ask = (from: Question["from"], violates: string | undefined): void => {
     setIsSuite(from === suite)
     void check({ from, goal: violates ? { violates } : undefined })
@@ -37,8 +39,8 @@ const SearchForm = (): JSX.Element => {
     <div class="checker-form">
       <p>
         The model checker runs <b>{rules}</b>{" "}
-        in every order of events, with lost, delayed and duplicated messages, up to fixed bounds. If an invariant can be
-        violated, the page plays a shortest run that violates it.
+        in small models, which bound the numbers of servers, terms, requests and faults. Within those bounds, it
+        reorders, loses and duplicates messages. If it finds a violation, the page plays a shortest run to it.
       </p>
       {bug !== undefined && (
         <p>
@@ -90,14 +92,14 @@ const SearchForm = (): JSX.Element => {
         </section>
       </fieldset>
       {explorations.length > 0 && <Explorations explorations={explorations} />}
-      <div class="checker-status" role="status" data-verdict={outcome && verdictOf(outcome)}>
+      <div class="checker-status" role="status" data-verdict={verdict?.tone}>
         {stop !== undefined && (
           <>
             <SearchProgress explorations={explorations} suite={isSuite ? suite : undefined} />
             <button ref={focus} onClick={stop}>Stop</button>
           </>
         )}
-        {outcome !== undefined && verdictText(outcome)}
+        {verdict?.text}
       </div>
       {outcome !== undefined && <Report outcome={outcome} />}
     </div>

@@ -18,7 +18,7 @@ const statusTexts: Readonly<Record<Exploration["status"], string>> = {
   "wrongly ignored": "✗ Dead is wrong",
   "no progress": "✗ no progress",
   "partial": "? progress unchecked",
-  "complete": "✓ complete"
+  "complete": "complete"
 }
 
 export const Explorations = ({ explorations }: Pick<Outcome, "explorations">): JSX.Element => (
@@ -65,12 +65,6 @@ export const SearchProgress = (
     </>
   )
 }
-
-/** Only `exhausted` is green. */
-export const verdictOf = ({ isPartial, verdict }: Outcome): string => isPartial === true ? "partial" : verdict
-
-/** The table above the sentence lists the bounds. */
-export const verdictText = ({ summary }: Outcome): string => summary.replace(/these bounds: .*/, "the bounds above.")
 
 /** Further findings are folded away. */
 const findingsShown = 3

@@ -3,7 +3,7 @@ import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import type { OfferedModel } from "../../Data.ts"
 import { runTo } from "../../search/Run.ts"
 import type { Exploration, Outcome, Request } from "../../search/Search.ts"
-import { besideViolation, inOneModel, stoppedOutcome } from "../../search/verdict.ts"
+import { besideViolation, stoppedOutcome } from "../../search/verdict.ts"
 import { getSession } from "../session/session.ts"
 import type { Node } from "../session/session.ts"
 import { inWorker } from "./worker.ts"
@@ -37,9 +37,7 @@ export const search = (
   const result = job.result.then((ending): Outcome => {
     if ("result" in ending) {
       const at = firstViolation(getSession().root)
-      if (at !== undefined) return besideViolation(ending.result, at.violated[0]!, at.depth)
-      const isOneModel = !("kind" in from) && from.length === 1
-      return isOneModel && request.changes.length > 0 ? inOneModel(ending.result) : ending.result
+      return at === undefined ? ending.result : besideViolation(ending.result, at.violated[0]!, at.depth)
     }
     const stopped = stoppedOutcome(latest)
     if ("stopped" in ending) return stopped

@@ -25,6 +25,15 @@ const searchModel = async (page: Page, model?: string): Promise<void> => {
 const text = async (page: Page, selector: string): Promise<string> =>
   await page.locator(selector).textContent({ timeout: 0 }) ?? ""
 
+/** Runs in the page. The texts of the dialog that have the colour of a pass, or its mark. */
+const greenTexts = () => {
+  const dialog = document.querySelector("dialog")!
+  dialog.style.outlineColor = "var(--good)"
+  return [...dialog.querySelectorAll("*")]
+    .filter((at) => getComputedStyle(at).color === getComputedStyle(dialog).outlineColor || /✓/.test(at.textContent))
+    .map(({ textContent }) => textContent)
+}
+
 /** Replaces a part of the rule that granted the vote, and returns the line number of that part. */
 const applyEdit = async (page: Page, from: RegExp, to: string): Promise<number> => {
   await page.keyboard.press("End")
@@ -101,19 +110,21 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     await applyEdit(page, / \|\| !ConfigurationIsCommitted\(s\)/, "")
     await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
     await searchModel(page, "one-to-three")
-    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Only the model one-to-three was checked/)
+    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^No counterexample .* of 1 small model,/)
     await page.selectOption("[aria-label=Model]", "")
     await page.click("text=Search the model")
     expect(await text(page, ".checker-strip h2, .checker-status:not([data-verdict=found])[data-verdict]")).toMatch(/^✗/)
   })
 
-  it("shows the progress of a harmless edit's search, and passes it for small models only", async () => {
+  it("shows the progress of a harmless edit's search, and does not approve the edit", async () => {
     const page = await open({ scenario: firstVote })
     await applyEdit(page, voteLines.granted, "const voteGranted = voteFree && termOk && UpToDate(s, m)")
     await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
     await searchModel(page)
     expect(await text(page, ".checker-status span")).toMatch(/^Model \d+ of \d+: /)
-    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Passed, for small models only/)
+    expect(await text(page, ".checker-status[data-verdict]"))
+      .toMatch(/^No counterexample was found.*does not show .* safe\. lockstep explore also runs the proof/)
+    expect(await page.evaluate(greenTexts)).toEqual([])
     expect(await text(page, ".checker-report")).toMatch(/Progress in \d+ models that the search added/)
   })
 
@@ -147,6 +158,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     const page = await open({ scenario: "servers 3\n" })
     await searchModel(page, "one-server")
     await page.waitForSelector("[data-verdict=exhausted]")
+    expect(await page.evaluate(greenTexts)).toEqual([expect.stringMatching(/^Passed/)])
     expect(await text(page, ".checker-report")).toMatch(/Not checked.*bounds.*TLA\+.*rules that the search never ran/)
     await page.selectOption("[aria-label=Model]", "lost-batch")
     await page.waitForSelector("[data-verdict]", { state: "detached" })
