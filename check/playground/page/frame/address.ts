@@ -17,13 +17,22 @@ interface Tab {
 /** Safari refuses more than 100 changes of the address in 30 seconds. */
 const pauseMillis = 350
 
-/** `history.state` has this number after a reload or the browser's Back, and not after a click on a link. */
+/** The number of this entry of the browser's history. `history.state` has it after Back, and not after a link. */
 let entry = 0
 let isSavePending = false
 let isAddressStale = false
 let isWriting = false
 
-const markEntry = (): void => history.replaceState(entry = Math.random(), "")
+const markEntry = (number: number): void => {
+  history.replaceState(entry = number, "")
+  store("entry", entry)
+}
+
+/** A reload stays on the tab's latest entry. Chromium drops `history.state` if the address changes as it begins. */
+const loadedEntry = (): unknown => {
+  const [navigation] = performance.getEntriesByType("navigation") as Array<PerformanceNavigationTiming>
+  return navigation?.type === "reload" ? readStored("entry") : history.state
+}
 
 const writeAddress = async (): Promise<void> => {
   isAddressStale = true
@@ -50,21 +59,23 @@ const onChange = (): void => {
 
 /** Opens an address that the user has entered in the open page. */
 export const followAddress = (): Promise<void> => {
-  markEntry()
+  markEntry(Math.random())
   return openLink()
 }
 
 /** Shows what this entry of the history showed last, or else its address. Records each later change. */
 export const resumeTab = async (): Promise<void> => {
   const tab = readStored<Tab>("tab")
-  const isRestored = tab?.entry !== undefined && tab.entry === history.state && restore(tab.work)
-  if (isRestored) entry = tab.entry
+  const isRestored = tab?.entry !== undefined && tab.entry === loadedEntry() && restore(tab.work)
+  if (isRestored) markEntry(tab.entry)
   else await followAddress()
   setEarlier([...(!isRestored && tab?.work?.isWorthKeeping ? [tab.work] : []), ...tab?.earlier ?? []])
   if (isRestored) onChange()
   subscribe(onChange)
   // A page that returns from the browser's cache would overwrite what a later page of this tab has stored.
   addEventListener("pageshow", ({ persisted }) => {
-    if (persisted && (readStored<Tab>("tab")?.entry ?? entry) !== entry) location.reload()
+    if (!persisted) return
+    markEntry(entry)
+    if ((readStored<Tab>("tab")?.entry ?? entry) !== entry) location.reload()
   })
 }

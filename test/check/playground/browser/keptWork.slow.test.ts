@@ -89,6 +89,30 @@ describe.skipIf(chromium === undefined)("a student's work (needs Chromium)", () 
     expect(await rulesOf(await open({ hash: await hashOf(page) }))).toBe("")
   })
 
+  it("keeps the step and the edited rules if a reload begins while the address changes", async () => {
+    const page = await open({ hash: await fragmentOf({ text: firstVote }) })
+    const earlier = await hashOf(page)
+    await applyEdit(page)
+    for (const key of ["1", "t", "c", "c"]) await page.keyboard.press(key)
+    // Chromium then loads the earlier address, and drops `history.state`.
+    await page.evaluate((hash) => {
+      history.replaceState(null, "", hash)
+      history.replaceState = () => {}
+    }, earlier)
+    await reload(page)
+    expect([await shownStep(page), await rulesOf(page)]).toEqual(["Step 5: restart s1", "(edited)"])
+    await soon(() => linkedText(page)).toContain("restart s1")
+  })
+
+  it("does not replace another page of the tab when that page is reloaded", async () => {
+    const page = await open({ hash: "#two-leaders" })
+    await page.click(`[data-command="heartbeat s1"]`)
+    await page.goto(`${page.url().split("#")[0]}?again#snapshots`)
+    await page.waitForSelector("html[data-ready]", { state: "attached" })
+    await reload(page)
+    expect(await page.inputValue(".lesson-picker select")).toBe("07a-snapshots")
+  })
+
   it("keeps the editor's text after Escape and a reload, until Cancel", async () => {
     const page = await open({ scenario: firstVote })
     const editorText = async (): Promise<string> => {

@@ -9,8 +9,6 @@ export const press = (page: Page, name: string): Promise<void> =>
   page.dispatchEvent(`button:has-text("${name}")`, "click")
 
 export const reload = async (page: Page): Promise<void> => {
-  // Chromium drops `history.state` if the page changes its address in the millisecond in which a reload begins.
-  await page.evaluate(() => void (history.replaceState = () => {}))
   await page.reload()
   await page.waitForSelector("html[data-ready]", { state: "attached" })
 }
