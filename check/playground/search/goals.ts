@@ -14,9 +14,7 @@ export const goals: Readonly<Record<string, Goal>> = {
   // Every leader leaves a no-op in its log.
   threeTermsWithoutLeader: (servers) =>
     servers.every(({ currentTerm, log }) => currentTerm >= 3 && log.lastIncludedIndex + log.pages.flat().length === 0),
-  committedWithTwoDown: (servers, down) =>
-    servers.some((s) => s.commitIndex >= 2 && storesX(s))
-    && servers.filter((s) => down.includes(s.id) && !storesX(s)).length >= 2,
+  committedWithTwoDown: (servers, down) => down.length === 2 && servers.some((s) => s.commitIndex >= 2 && storesX(s)),
   twoLeaders: (servers, down) => {
     const all = leaders(servers, down)
     return all.length >= 2 && all.some(({ id }) => id === "s1")

@@ -21,6 +21,13 @@ const nearMisses = [
     "the second server crashes after the commit",
     "restart s3; restart s4; heartbeat s1; replicate s1 to s3; crash s4"
   ],
+  [
+    "02b-two-servers-down",
+    "a third server crashes before the commit",
+    `restart s3; heartbeat s1; ${
+      append("s1", "s3")
+    }; deliver AppendEntriesRequest s1->s3; crash s2; deliver AppendEntriesResponse s3->s1`
+  ],
   ["03b-forgotten-vote", "the leaders have different terms", "elect s1 by s2; restart s2; timeout s3; elect s3 by s2"],
   ["04b-two-leaders", "s2 and s3 lead, and s1 follows", `timeout s2; ${vote("s2", "s1")}; timeout s3; elect s3 by s1`],
   ["04b-two-leaders", "s1 is down", "crash s1; elect s2 by s3"],
@@ -77,6 +84,11 @@ const nearMisses = [
   ],
   [
     "10b-stale-read",
+    "the missed write has no reply",
+    `${withoutS1}; propose s2 y; deliver AppendEntriesRequest s2->s3; crash s2; restart s2; elect s3 by s2; replicate s3 to s2; read s1`
+  ],
+  [
+    "10b-stale-read",
     "only a session is opened",
     `${withoutS1}; client 1 open at s2; replicate s2 to s3; read s1; read s1 k`
   ],
@@ -116,6 +128,11 @@ const nearMisses = [
 
 const otherSolutions = [
   ["02b-two-servers-down", "s5 restarts", "restart s5; heartbeat s1; replicate s1 to s5"],
+  [
+    "02b-two-servers-down",
+    "one of the two stores x",
+    "crash s2; restart s3; restart s4; heartbeat s1; replicate s1 to s3"
+  ],
   ["04b-two-leaders", "s3 is elected", "elect s3 by s2"],
   [
     "04c-lost-write",

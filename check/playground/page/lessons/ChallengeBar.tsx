@@ -5,7 +5,7 @@ import { pathTo, showAdvice, useSession } from "../session/session.ts"
 import { Bar } from "./Bar.tsx"
 import { onward } from "./ChapterBar.tsx"
 import { Hint } from "./Hint.tsx"
-import { isSolved } from "./isSolved.ts"
+import { isSolved, whyUnreachable } from "./isSolved.ts"
 import type { Challenge } from "./parseLesson.ts"
 import { nextPart, openLesson, wayBack } from "./parts.ts"
 import type { Position } from "./position.ts"
@@ -62,10 +62,13 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
       </Bar>
     )
   }
-  if (!startsWith(position.route, start)) {
+  const obstacle = startsWith(position.route, start)
+    ? whyUnreachable(challenge.goal, node.moment, engine)
+    : "it does not pass through the start"
+  if (obstacle !== undefined) {
     return (
       <Bar caption={caption} tone="plain" actions={restart}>
-        This run does not pass through the start of the challenge. Press Start over.
+        This run cannot solve the challenge, because {obstacle}. Press Start over.
       </Bar>
     )
   }

@@ -4,7 +4,7 @@ import { goals } from "../../search/goals.ts"
 import type { Goal } from "../../search/Search.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import type { Route } from "./routes.ts"
-import { runConditions } from "./runConditions.ts"
+import { deadEnds, runConditions } from "./runConditions.ts"
 
 const conditionsOf = (goal: string): ReadonlyArray<string> => goal.split(" and ")
 
@@ -26,6 +26,11 @@ export const isReached = (goal: string, m: Moment, engine: Engine): boolean =>
     if (m.kind !== "raft") return false
     return goals[condition]?.([...m.servers.values()], [...m.down]) ?? runConditions[condition]!(m, engine)
   })
+
+/** Why no further step can reach the goal; `undefined` if no condition is known to be out of reach. */
+export const whyUnreachable = (goal: string, m: Moment, engine: Engine): string | undefined =>
+  conditionsOf(goal).map((condition) => deadEnds[condition])
+    .find((deadEnd) => m.kind === "raft" && deadEnd?.[0](m, engine))?.[1]
 
 /** Whether the run to `moment` passes through the challenge's start, and reaches the goal after it. */
 export const isSolved = (goal: string, moment: Moment, start: Route, engine: Engine): boolean => {

@@ -1,6 +1,6 @@
 /** What challenges ask of a run beyond its last state. A condition reaches the earlier moments through `parent`. */
 import type { Server } from "../../../../src/raft/Server.ts"
-import type { ClientRead, RaftMoment } from "../../../models/scenarios/runner/Stepper.ts"
+import type { RaftMoment } from "../../../models/scenarios/runner/Stepper.ts"
 import { storesX } from "../../search/goals.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { judge } from "../cluster/verdict.ts"
@@ -17,21 +17,12 @@ const commits = ({ ghost, parent }: RaftMoment): boolean =>
 
 const isXCommitted = ({ ghost }: RaftMoment): boolean => ghost.committed.some(({ entry }) => entry.value === "x")
 
-const answeredReads = ({ depth, reads }: RaftMoment): ReadonlyArray<ClientRead> =>
-  reads.filter(({ answeredAt }) => answeredAt === depth)
-
-/** The value that was committed when the read began. The server that commits an entry applies it in the same step. */
-const committedValue = (m: RaftMoment, { begunAt, key }: ClientRead, engine: Engine): string | undefined => {
-  const { event, ghost, servers } = engine.pathTo(m).slice(0, begunAt).findLast(commits)!
-  return key === undefined
-    ? ghost.committed.findLast(({ entry }) => entry.type === "command" && !engine.requestIn(entry))?.entry.value
-    : new Map(engine.tableEntries(engine.mapOf(servers.get(event.server!)!).data)).get(key)
-}
+const hasS1Crashed: RunCondition = (m, { pathTo }) =>
+  pathTo(m).some(({ down, event }) => down.has("s1") || (event.type === "restart" && event.server === "s1"))
 
 export const runConditions: Readonly<Record<string, RunCondition>> = {
   nobodyHasLed: ({ ghost }) => ghost.leaders.length === 0,
-  s1HasNotCrashed: (m, { pathTo }) =>
-    pathTo(m).every(({ down, event }) => !down.has("s1") && !(event.type === "restart" && event.server === "s1")),
+  s1HasNotCrashed: (m, engine) => !hasS1Crashed(m, engine),
   stepCommitsX: (m) => isXCommitted(m) && !isXCommitted(m.parent!),
   stepElectsRivalOfS1: (m) => (elected(m)?.id ?? "s1") !== "s1",
   stepElectsLeaderWithoutX: (m) => {
@@ -52,11 +43,24 @@ export const runConditions: Readonly<Record<string, RunCondition>> = {
       s.role === "leader" && ["s3", "s4"].includes(s.id) && s.members.length === 2
       && InForce(s).voters.join(" ") === "s3,s4"
     ),
-  readMissesWrite: (m, engine) =>
-    answeredReads(m).some((read) => read.value !== (committedValue(m, read, engine) ?? null)),
   clientHasReadXX: (m, { historyOf }) =>
     historyOf(m).some(({ key, op, output }) => op === "get" && key === "k" && output === "xx"),
   // Only a reply can end the linearizability of a history.
   notLinearizable: (m, { historyOf }) =>
-    m.event.replied.length + answeredReads(m).length > 0 && judge(historyOf(m)).verdict === "illegal"
+    (m.event.replied.length > 0 || m.reads.some(({ answeredAt }) => answeredAt === m.depth))
+    && judge(historyOf(m)).verdict === "illegal"
+}
+
+/** A fact about a run that no later step undoes, and its words. */
+type DeadEnd = readonly [holds: RunCondition, reason: string]
+
+const xIsKept: DeadEnd = [isXCommitted, "x is committed, and Raft never loses a committed entry"]
+
+/** For a condition of a goal, the fact after which it cannot hold any more. */
+export const deadEnds: Readonly<Record<string, DeadEnd>> = {
+  nobodyHasLed: [({ ghost }) => ghost.leaders.length > 0, "a server has been leader"],
+  s1HasNotCrashed: [hasS1Crashed, "s1 has crashed"],
+  stepCommitsX: [isXCommitted, "x is already committed"],
+  writeIsLost: xIsKept,
+  majorityIsOverwritten: xIsKept
 }
