@@ -29,7 +29,6 @@ const harmful: Record<string, Array<string>> = {
   "08d-depose-a-leader": ["crash s1"],
   "08e-depose-with-pre-vote": ["crash s1"],
   "09c-split-the-cluster": ["deliver AppendEntriesRequest s1->s2 #2", "deliver AppendEntriesRequest s1->s3 #2"],
-  "10b-stale-read": ["crash s1"],
   "13i-old-reply": ["crash s1", "timeout s4", "drop all", "drop AppendEntriesResponse s2->s1 #2"],
   "14c-blue-then-red": ["crash s1", "crash s2"]
 }
@@ -76,10 +75,22 @@ describe("Hint", () => {
   it.each([
     ["07b-force-a-snapshot", ["crash s3"]],
     ["10b-stale-read", ["partition s1", "elect s2 by s3", "replicate s2 to s3"]],
+    ["10b-stale-read", ["elect s2 by s1 s3"]],
+    ["10b-stale-read", ["elect s2 by s1 s3", "replicate s2 to s1 s3"]],
+    ["10b-stale-read", ["elect s2 by s3", "replicate s2 to s3", "crash s1"]],
     ["10b-stale-read", ["propose s1 y", "replicate s1 to s2 s3"]],
     ["15b-lost-update", ["release Anna"]]
   ])("solves %s after %j", async (id, commands) => {
     expect(await hinted(id, commands)).toBe("solved")
+  })
+
+  it("solves 10b-stale-read after a timeout of s2 and any number of presses of Deliver all", async () => {
+    const { after, engine } = challengeOf("10b-stale-read")
+    const taken = ["timeout s2"]
+    for (let m = after(taken); m.inFlight.length > 0; m = after(taken)) {
+      taken.push(...m.inFlight.map(({ position }) => `deliver ${engine.messageName(m, position)}`))
+      expect(await hinted("10b-stale-read", taken, 2 ** 20), taken.join("; ")).toBe("solved")
+    }
   })
 
   it("does not offer a result of the model checker that breaks the task", async () => {

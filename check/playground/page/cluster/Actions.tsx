@@ -1,16 +1,16 @@
 /** The bar below the cluster: Run and Step, and what the user can do to the selected server and to the network. */
 import type { ComponentChildren, JSX } from "preact"
 import { useState } from "preact/hooks"
-import type { Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
+import { actionsOn } from "./actionsOn.ts"
+import type { Action } from "./actionsOn.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
 import { unlessThrown } from "./Engine.ts"
 import type { Engine } from "./Engine.ts"
-import { freshValue } from "./freshValue.ts"
-import { canFinishChange, heartbeatCommand, scheduleOf } from "./schedule.ts"
+import { canFinishChange, scheduleOf } from "./schedule.ts"
 
 const speeds = [0.5, 1, 3, 10]
 
@@ -50,42 +50,6 @@ export const Transport = ({ m, setSpeed, speed }: TransportProps): JSX.Element =
       </select>
     </div>
   )
-}
-
-interface Action {
-  readonly name: string
-  readonly command: string
-  readonly about: string
-  readonly shortcut?: string
-}
-
-/** The actions on one server. Those of features that are turned off are left out. */
-const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
-  const { id } = s
-  const leads = s.role === "leader" && !m.down.has(id)
-  const { checkQuorum, preVote } = m.settings
-  const value = freshValue(m)
-  const all: ReadonlyArray<Action | false> = [
-    leads
-      ? { name: "Heartbeat", command: heartbeatCommand(m, s), about: `${id}’s heartbeat timer fires`, shortcut: "t" }
-      : { name: "Time out", command: `timeout ${id}`, about: `${id}’s election timer fires`, shortcut: "t" },
-    { name: "Write", command: `propose ${id} ${value}`, about: `A client asks ${id} to write ${value}`, shortcut: "w" },
-    { name: "Read", command: `read ${id}`, about: `Read the latest write at ${id} (ReadIndex)`, shortcut: "r" },
-    m.applyAlone && { name: "Apply", command: `apply ${id}`, about: `${id} applies its next committed entry` },
-    leads && checkQuorum
-    && { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority replied` },
-    !leads && (checkQuorum || preVote)
-    && {
-      name: "Lose contact",
-      command: `contact-lost ${id}`,
-      about: `${id} has heard no leader for an election timeout`
-    },
-    { name: "Snapshot", command: `snapshot ${id}`, about: `${id} replaces its applied entries by a snapshot` },
-    m.down.has(id)
-      ? { name: "Restart", command: `restart ${id}`, about: `${id} starts from its disk`, shortcut: "c" }
-      : { name: "Crash", command: `crash ${id}`, about: `${id} stops, and keeps only its disk`, shortcut: "c" }
-  ]
-  return all.filter((action) => action !== false)
 }
 
 /** Tries only the rule. A whole step also checks every invariant, which is slow with long logs. */

@@ -6,7 +6,7 @@ import type { Flight } from "../../../models/scenarios/story/Network.ts"
 import { inspectMessage } from "../session/inspected.ts"
 import { act, fail, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
-import { messageLabel, termStyle } from "./labels.ts"
+import { messageLabel, messageTitle, termStyle } from "./labels.ts"
 import { arrivalCommand, isBlocked } from "./schedule.ts"
 
 /** How many more rows each "Show more" lists. */
@@ -43,7 +43,7 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   const message = m.sent[flight.position]!
   const id = getSession().engine.messageName(m, flight.position)
   const blocked = whyBlocked(m, flight)
-  const what = `${messageLabel(message).name} from ${message.source} to ${message.dest}`
+  const what = messageTitle(message)
   return (
     <li style={termStyle(message.term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
       <Summary m={m} position={flight.position} />

@@ -64,6 +64,8 @@ export const messageLabel = (m: Message): MessageLabel => {
   }
 }
 
+export const messageTitle = (m: Message): string => `${messageLabel(m).name} from ${m.source} to ${m.dest}`
+
 export const configurationLabel = ({ learners, voters }: Configuration): string =>
   voters.map((ids) => `{${ids.join(" ")}}`).join(" and ")
   + (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)

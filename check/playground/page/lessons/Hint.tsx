@@ -4,6 +4,7 @@ import { search } from "../checker/index.ts"
 import { act, useSession } from "../session/session.ts"
 import type { Node } from "../session/session.ts"
 import { findWay } from "./findWay.ts"
+import { instructionFor } from "./instructionFor.ts"
 import type { Challenge } from "./parseLesson.ts"
 import type { Position } from "./position.ts"
 
@@ -49,8 +50,6 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   }, [node, playing])
 
   const next = commands?.[0]
-  const { moment } = node
-  const choice = moment.kind === "model" ? engine.stepsOf(moment).find(({ line }) => line === next) : undefined
   const remaining = commands?.length === 1 ? "Last step" : `${commands?.length} steps to go`
   return (
     <>
@@ -63,12 +62,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
           ? "A short search found no way from here, but one may exist. Go on, go back, or start over."
           : (
             <>
-              {remaining}:{" "}
-              <button onClick={() => act(next)}>
-                {moment.kind === "model" && choice
-                  ? engine.describeChoice(moment.spec, choice.step)
-                  : <code>{next}</code>}
-              </button>
+              {remaining}: <button onClick={() => act(next)}>{instructionFor(engine, node.moment, next)}</button>
             </>
           )}
       </span>

@@ -76,14 +76,26 @@ const repairs = ({ down, ids }: RaftMoment, wanted: RaftMoment): Route => [
   ...ids.filter((id) => down.has(id) !== wanted.down.has(id)).map((id) => `${down.has(id) ? "restart" : "crash"} ${id}`)
 ]
 
-/** Repairs, and then elects the leader of `wanted` again. Its first campaign may only teach it the current term. */
-const reelection = (m: RaftMoment, wanted: RaftMoment): Route => [
-  ...repairs(m, wanted),
-  ...m.ids.filter((id) => wanted.servers.get(id)!.role === "leader" && !wanted.down.has(id)).flatMap((id) => {
+/** Elects the leader of `wanted` again. Its first campaign may only teach it the current term. */
+const campaigns = (m: RaftMoment, wanted: RaftMoment): Route =>
+  m.ids.filter((id) => wanted.servers.get(id)!.role === "leader" && !wanted.down.has(id)).flatMap((id) => {
     const others = m.ids.filter((other) => other !== id)
     const campaign = [`timeout ${id}`, ...others.flatMap((other) => exchange("RequestVote", id, other))]
     return [...others.map((other) => `deliver RequestVoteRequest ${other}->${id}`), ...campaign, ...campaign]
   })
+
+const reelection = (m: RaftMoment, wanted: RaftMoment): Route => [...repairs(m, wanted), ...campaigns(m, wanted)]
+
+/** Brings each follower up to date, for each of the servers that leads. */
+const catchUpAll = ({ ids }: RaftMoment): Route =>
+  ids.flatMap((leader) => ids.filter((id) => id !== leader).flatMap((follower) => catchUp(leader, follower)))
+
+/** A reelection that the logs do not allow yet, or after which the leader must commit an entry of its new term. */
+const recovery = (m: RaftMoment, wanted: RaftMoment): Route => [
+  ...repairs(m, wanted),
+  ...catchUpAll(m),
+  ...campaigns(m, wanted),
+  ...catchUpAll(m)
 ]
 
 /** The commands with each timeout twice, and with each follower that replies brought up to date. */
@@ -101,7 +113,7 @@ function* continuations({ engine, moment, routes }: Attempt): Generator<Route> {
   for (const line of solution) moments.push(engine.step(moments.at(-1)!, line)[0]!)
   const rests = solution.map((_, n) => ({ rest: solution.slice(n), wanted: moments[n] as RaftMoment })).toReversed()
   if (moment.kind === "model") return yield* rests.map(({ rest }) => rest)
-  for (const prepare of [repairs, reelection]) {
+  for (const prepare of [repairs, reelection, recovery]) {
     for (const adapt of [unnumbered, (rest: Route): Route => rest, persistent]) {
       for (const { rest, wanted } of rests) yield [...prepare(moment, wanted), ...adapt(rest)]
     }

@@ -39,12 +39,8 @@ describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)
   it.each([
     ["10b-stale-read", "partition s1; elect s2 by s3; replicate s2 to s3; read s1"],
     [
-      "08d-depose-a-leader",
-      "crash s1; restart s1; elect s2 by s3; replicate s2 to s3 s1; heartbeat s2; deliver AppendEntriesRequest s2->s1"
-    ],
-    [
-      "08e-depose-with-pre-vote",
-      "crash s1; restart s1; elect s2 by s1; replicate s2 to s1; heartbeat s2; deliver AppendEntriesRequest s2->s1"
+      "10b-stale-read",
+      "partition s1; elect s2 by s3; replicate s2 to s3; propose s2 y; deliver AppendEntriesRequest s2->s3; restart s2; elect s3 by s2; replicate s3 to s2; read s1"
     ],
     ["04b-two-leaders", "elect s2 by s1; timeout s3; elect s3 by s1"],
     [
@@ -71,16 +67,52 @@ describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)
     const page = await open("10b-stale-read", ["partition s1"])
     const steps = await followHint(page)
     expect(await textOf(page)).toContain("Solved")
-    expect(steps.join("; ")).toMatch(/propose s2 y.*read s1$/)
+    expect(steps.join("; ")).toMatch(/s2, and press Write.*s1, and press Read$/)
   })
 
-  it.each(["08d-depose-a-leader", "14c-blue-then-red"])(
-    "%s says after a crash that Hint has not looked far",
+  it("lead by Hint to a stale read after s2 has timed out and all messages have arrived", async () => {
+    const page = await open("10b-stale-read", ["timeout s2"])
+    const deliverAll = page.locator(`button[aria-disabled=false]:has-text("Deliver all")`)
+    while (await deliverAll.count() > 0) await deliverAll.click()
+    await followHint(page)
+    expect(await textOf(page)).toContain("Solved")
+    expect(await page.innerText(".cluster-verdict")).toBe("✕ not linearizable")
+  })
+
+  it.each(challengeIds.filter((id) => challengeOf(id).after([]).kind === "raft"))(
+    "%s has a hint that names a button of the page at each step",
     async (id) => {
-      const page = await open(id, ["crash s1"])
+      const page = await open(id, [])
       await pressHint(page)
-      await page.waitForSelector(`.lesson-hint:has-text("A short search found no way")`)
-      expect(await page.locator(".lesson-hint button").count()).toBe(0)
+      do {
+        const instruction = await page.innerText(".lesson-hint button")
+        const [, selected = "", name] = /^(?:Select (.+), and p|P)ress (.+?)(?: on .*| for .*)?$/.exec(instruction)!
+        for (const choice of selected.match(/[cs]\d/g) ?? []) {
+          await page.dispatchEvent(`.stage [data-server=${choice}], button:text-is("${choice}")`, "click")
+        }
+        expect(await page.locator(".areas button:visible").allTextContents(), instruction).toContain(name)
+        await page.dispatchEvent(".lesson-hint button", "click")
+      } while (await page.locator(".lesson-hint").count() > 0)
     }
   )
+
+  it.each([
+    ["08d-depose-a-leader", "crash s1", "s1 has crashed"],
+    ["08e-depose-with-pre-vote", "crash s1; restart s1; elect s2 by s1", "s1 has crashed"],
+    ["01c-no-leader", "elect s1 by s2", "a server has been leader"],
+    ["02b-two-servers-down", "restart s3; restart s4; heartbeat s1; replicate s1 to s3", "x is already committed"],
+    ["04c-lost-write", "replicate s1 to s2", "x is committed"]
+  ])("%s says after %j why the run cannot succeed, and offers Start over", async (id, commands, reason) => {
+    const page = await open(id, commands.split("; "))
+    expect(await textOf(page)).toContain(`cannot solve the challenge, because ${reason}`)
+    await page.getByRole("button", { name: "Start over" }).click()
+    expect(await textOf(page)).toMatch(/^Challenge\. /)
+  })
+
+  it("say that Hint has not looked far if it finds no way", async () => {
+    const page = await open("14c-blue-then-red", ["crash s1"])
+    await pressHint(page)
+    await page.waitForSelector(`.lesson-hint:has-text("A short search found no way")`)
+    expect(await page.locator(".lesson-hint button").count()).toBe(0)
+  })
 })
