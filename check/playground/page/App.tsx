@@ -11,6 +11,7 @@ import { Area } from "./frame/Area.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
 import { useModelPlay } from "./frame/useModelPlay.ts"
+import { useScrolling } from "./frame/useScrolling.ts"
 import { Inspector } from "./inspector/Inspector.tsx"
 import { ModelView } from "./layers/ModelView.tsx"
 import { LessonBar, sceneOf } from "./lessons/index.ts"
@@ -58,6 +59,7 @@ export const App = (): JSX.Element => {
   useModelPlay(session)
   const scene = sceneOf(session)
   const view = scene === undefined ? "full" : "simple"
+  useScrolling(`${session.lesson} ${view}`)
   return (
     <>
       <TopBar view={view} />

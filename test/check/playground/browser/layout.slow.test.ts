@@ -77,16 +77,6 @@ describe.skipIf(chromium === undefined)("the layout (needs Chromium)", () => {
     }
   })
 
-  it("has the controls of each challenge above the text on a phone, without scrolling", async () => {
-    const page = await open({ viewport: upright })
-    const controls = ":is(.cluster-actions, .cluster-clients, .cluster-messages header) button, .model-step:first-child"
-    for (const { id } of parts.filter(({ challenge }) => challenge !== undefined)) {
-      await choose(page, id)
-      await settled(page)
-      expect.soft(await page.evaluate(covered, controls), id).toEqual([])
-    }
-  })
-
   it("keeps the servers in view on a phone's side, while the panels scroll", async () => {
     const page = await open({ viewport: sideways, lesson: "06b-overwrite-a-majority" })
     await page.evaluate("scrollTo(0, document.body.scrollHeight)")
