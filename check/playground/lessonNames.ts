@@ -1,10 +1,17 @@
 /** A lesson's address is its file's name without the number, as in `#snapshots`. The number says nothing about the order. */
+import { editDistance } from "../tools/support/fields.ts"
 
 export const lessonName = (id: string): string => id.replace(/^\d+[a-z]-/, "")
 
 /** The id of the chapter or challenge with this name. */
 export const lessonNamed = (name: string, ids: ReadonlyArray<string>): string | undefined =>
   ids.find((id) => lessonName(id) === name)
+
+/** The names that differ from `typed` by a typing error or contain it, the nearest first. */
+export const namesNear = (typed: string, ids: ReadonlyArray<string>): ReadonlyArray<string> =>
+  ids.map(lessonName)
+    .filter((name) => editDistance(typed, name) <= 2 || (typed.length > 2 && name.includes(typed.toLowerCase())))
+    .toSorted((a, b) => editDistance(typed, a) - editDistance(typed, b))
 
 /** The pages of docs/learn, each with its lessons in order. A lesson is given by the beginning of its id. */
 const chapters: Readonly<Record<string, ReadonlyArray<string>>> = {

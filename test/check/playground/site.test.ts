@@ -3,7 +3,8 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { lessonIds } from "../../../check/playground/lessonIds.ts"
 import { chapterOf, lessonName } from "../../../check/playground/lessonNames.ts"
-import { playgroundPage } from "../../../check/playground/playgroundPage.ts"
+import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.ts"
+import { playgroundData, playgroundPage } from "../../../check/playground/playgroundPage.ts"
 import { site } from "../../../check/playground/site.ts"
 
 const { files, problems } = await site()
@@ -47,6 +48,12 @@ test("each lesson has a chapter that links back to it", () => {
   const linksBack = (id: string): boolean =>
     attributes(`learn/${chapterOf(id)}.html`, "href").includes(`../playground.html#${lessonName(id)}`)
   expect(lessonIds().filter((id) => !linksBack(id))).toEqual([])
+})
+
+test("each lesson names a section of its chapter", async () => {
+  const parts = Object.entries((await playgroundData()).lessons).map(([id, text]) => parseLesson(id, text))
+  const links = parts.map(({ id, section }) => `learn/${chapterOf(id)}.html#${section}`)
+  expect(links.filter((href) => !resolves("playground.html", href))).toEqual([])
 })
 
 test("only the playground of the site links to the manual", async () => {

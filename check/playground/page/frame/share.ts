@@ -1,5 +1,5 @@
 /** The session as a link and as scenario text, and the way back. */
-import { lessonName, lessonNamed } from "../../lessonNames.ts"
+import { lessonName, lessonNamed, namesNear } from "../../lessonNames.ts"
 import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
@@ -79,8 +79,11 @@ const openLinked = ({ lesson, step, text }: Linked): void => {
 /** Opens the lesson or the run of the page's URL, if the URL has one. */
 export const openLink = async (): Promise<void> => {
   if (location.hash.length <= 1) return
-  const lesson = lessonNamed(location.hash.slice(1), Object.keys(data.lessons))
+  const [name, ids] = [location.hash.slice(1), Object.keys(data.lessons)]
+  const lesson = lessonNamed(name, ids)
   if (lesson !== undefined) return openLesson(lesson)
+  const near = /^[\w-]{1,80}$/.test(name) ? namesNear(name, ids) : []
+  if (near.length > 0) return fail(`link: no lesson #${name}; did you mean #${near.join(" or #")}?`)
   await readFragment(location.hash).then(
     (linked) => attempt(() => openLinked(linked)),
     (error: Error) => fail(error.message)

@@ -3,6 +3,7 @@ import { chapterLabel, chapterOf } from "../../lessonNames.ts"
 import { manualUrl } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
+import { partOf } from "./parts.ts"
 import { positionOf } from "./position.ts"
 
 /** Whether the stored progress leads back to the screen. It has no steps of the student's own, and no changed rules. */
@@ -11,7 +12,7 @@ const isResumable = (session: Session): boolean => {
   return position !== undefined && (position.part.challenge === undefined ? position.index >= 0 : position.index === 0)
 }
 
-/** A link to the lesson's chapter. A page that is not part of a site only names the chapter. */
+/** A link to the lesson's section of its chapter. A page that is not part of a site only names the chapter. */
 export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element | null => {
   const session = useSession()
   const chapter = chapterOf(lesson)
@@ -21,9 +22,6 @@ export const ManualLink = ({ lesson }: { readonly lesson: string }): JSX.Element
     return <span class="lesson-manual" title={`In the manual: docs/learn/${chapter}.md`}>{label}</span>
   }
   const opening = isResumable(session) ? {} : { target: "_blank" }
-  return (
-    <a class="lesson-manual" href={`${manualUrl}learn/${chapter}.html`} title="Read it in the course" {...opening}>
-      {label}
-    </a>
-  )
+  const href = `${manualUrl}learn/${chapter}.html#${partOf(lesson)?.section ?? ""}`
+  return <a class="lesson-manual" href={href} title="Read it in the course" {...opening}>{label}</a>
 }

@@ -26,6 +26,8 @@ export interface Part {
   /** The file's name without `.txt`. */
   readonly id: string
   readonly title: string
+  /** The anchor of the section of the lesson's chapter that explains it. */
+  readonly section: string | undefined
   readonly mutant: string | undefined
   readonly challenge: Challenge | undefined
   readonly paragraphs: ReadonlyArray<Paragraph>
@@ -58,6 +60,7 @@ export const parseLesson = (id: string, source: string): Part => {
   return {
     id,
     title: challenge ?? required("chapter"),
+    section: directive(lines, "section"),
     mutant: /^mutant (\S+)/m.exec(source)?.[1],
     challenge: challenge === undefined
       ? undefined

@@ -126,6 +126,12 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     expect(await user.scenarioText()).toBe(text)
   })
 
+  it("lists the names near a mistyped lesson", async () => {
+    const page = await open({ hash: "#snapshot" })
+    expect(await page.innerText(".error-line span"))
+      .toBe("link: no lesson #snapshot; did you mean #snapshots or #force-a-snapshot?")
+  })
+
   it("assigns no keyboard shortcut to two buttons", async () => {
     const page = await open({ scenario: "servers 3\nelect s1 by s2" })
     for (const step of ["Home", "End"]) {

@@ -100,8 +100,8 @@ describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
     ] as const
     for (const [goBack, expected] of ways) {
       await page.getByRole("link", { name: "Chapter 4" }).click()
-      await page.waitForURL("**/class/raft/learn/4-snapshots.html")
-      expect(await page.innerText("h1")).toContain("Snapshots")
+      await page.waitForURL("**/class/raft/learn/4-snapshots.html#*")
+      expect(await page.innerText("h2:target")).toBe("Compacting the log")
       await goBack()
       await page.waitForSelector("html[data-ready] .lesson-text")
       expect(await paragraph()).toBe(expected)
@@ -114,14 +114,14 @@ describe.skipIf(chromium === undefined)("the site (needs Chromium)", () => {
     await page.getByRole("button", { name: "Solution" }).click()
     await page.click(".lesson-next")
     const [tab] = await Promise.all([page.waitForEvent("popup"), page.click(".lesson-manual[target]")])
-    await tab.waitForURL("**/learn/1-elections.html")
+    await tab.waitForURL("**/learn/1-elections.html#split-votes-and-timeouts")
     await tab.close()
   })
 
   it("is what --lesson opens", async () => {
     await goToDrawn(page, playground("--lesson", "joint-consensus"))
     await page.getByRole("link", { name: "Chapter 5" }).click()
-    await page.waitForURL("**/learn/5-membership.html")
+    await page.waitForURL("**/learn/5-membership.html#joint-consensus")
     expect(await page.innerText("h1")).toContain("Membership")
   })
 
