@@ -48,7 +48,7 @@ export const shownVerdict = (outcome: Outcome, areRulesChanged: boolean): Shown 
   const text = summary.replace(/these bounds: .*/, "the bounds above.")
   const tone = isPartial === true ? "partial" : verdict
   if (verdict !== "exhausted" || !areRulesChanged) return { tone, text }
-  const caveat = "This does not show that the changed rules are safe. lockstep explore also runs the proof."
+  const caveat = "This does not show that the changed rules are safe. The command lockstep explore also runs the proof."
   if (isPartial === true) return { tone, text: `${text} ${caveat}` }
   const searched = `${statesOf(explorations)} of ${counted(explorations.length, "small model")}`
   return { tone: "unproved", text: `No counterexample was found in ${searched}, within the bounds above. ${caveat}` }
@@ -72,7 +72,7 @@ const unrunIn = (coverage: ReadonlyArray<Covered>): NonNullable<Outcome["unrun"]
   Object.fromEntries([...Map.groupBy(coverage.filter(({ hasRun }) => !hasRun), ({ file }) => file)]
     .map(([file, rules]) => [file, rules.map(({ name }) => name)]))
 
-/** A search is whole only if each of its explorations is `complete`, and each change has run. */
+/** A search passes only if each of its explorations is `complete`, and each change has run. */
 export const outcomeOf = (
   { changes = [], goal }: Request,
   explorations: Explorations,

@@ -123,7 +123,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     await searchModel(page)
     expect(await text(page, ".checker-status span")).toMatch(/^Model \d+ of \d+: /)
     expect(await text(page, ".checker-status[data-verdict]"))
-      .toMatch(/^No counterexample was found.*does not show .* safe\. lockstep explore also runs the proof/)
+      .toMatch(/^No counterexample was found.*does not show .* safe\. .*lockstep explore also runs the proof/)
     expect(await page.evaluate(greenTexts)).toEqual([])
     expect(await text(page, ".checker-report")).toMatch(/Progress in \d+ models that the search added/)
   })
