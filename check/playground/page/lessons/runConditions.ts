@@ -60,6 +60,7 @@ const xIsKept: DeadEnd = [isXCommitted, "x is committed, and Raft never loses a 
 export const deadEnds: Readonly<Record<string, DeadEnd>> = {
   nobodyHasLed: [({ ghost }) => ghost.leaders.length > 0, "a server has been leader"],
   s1HasNotCrashed: [hasS1Crashed, "s1 has crashed"],
+  committedWithTwoDown: [(m) => m.ghost.committed.length >= 2 && !isXCommitted(m), "another entry has replaced x"],
   stepCommitsX: [isXCommitted, "x is already committed"],
   writeIsLost: xIsKept,
   majorityIsOverwritten: xIsKept

@@ -101,6 +101,11 @@ describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)
     ["08e-depose-with-pre-vote", "crash s1; restart s1; elect s2 by s1", "s1 has crashed"],
     ["01c-no-leader", "elect s1 by s2", "a server has been leader"],
     ["02b-two-servers-down", "restart s3; restart s4; heartbeat s1; replicate s1 to s3", "x is already committed"],
+    [
+      "02b-two-servers-down",
+      "restart s3; restart s4; restart s5; elect s3 by s4 s5; replicate s3 to s4 s5",
+      "another entry has replaced x"
+    ],
     ["04c-lost-write", "replicate s1 to s2", "x is committed"]
   ])("%s says after %j why the run cannot succeed, and offers Start over", async (id, commands, reason) => {
     const page = await open(id, commands.split("; "))
