@@ -11,10 +11,8 @@ import { suiteFor } from "../../../check/playground/search/bugs.ts"
 import { instrument, sample } from "../../../check/zoo/mutation/Mutants.ts"
 import { playgroundData } from "../../support/Playground.ts"
 
-/** An edit may loop for ever. The page then stops it too, because the search reports no progress. */
-const SILENCE_MS = 30_000
-/** An edit may make a model endless, and the page would search it for minutes. */
-const MAX_STATES = 200_000
+/** An edit may loop for ever, or make a model endless. A whole search takes about a quarter of this time. */
+const LIMIT_MS = 60_000
 
 const data = await playgroundData()
 
@@ -28,9 +26,6 @@ const editedBy = ({ end, file, replacement, start }) => {
 const report = (explorations) => {
   const failed = explorations.find(({ status }) => ["unreached", "wrongly ignored"].includes(status))
   if (failed) throw Object.assign(new Error(`${failed.name}: ${failed.findings.join(" ")}`), { verdict: "failed" })
-  const endless = explorations.find(({ states }) => states > MAX_STATES)
-  if (endless) throw Object.assign(new Error(`${endless.name} has grown too large`), { verdict: "undecided" })
-  parentPort.postMessage(null)
 }
 
 /** The rules have no probes, which would double the time and find no counterexample. */
@@ -40,13 +35,6 @@ const searched = async (mutant) => {
     return await link(plainCode).runSearch({ from: suiteFor(data, texts) }, report)
   } catch (error) {
     return { verdict: error.verdict ?? "error", summary: error.message }
-  }
-}
-
-const outcomeIn = async (worker) => {
-  for (;;) {
-    const [outcome] = await once(worker, "message", { signal: AbortSignal.timeout(SILENCE_MS) })
-    if (outcome !== null) return outcome
   }
 }
 
@@ -63,10 +51,11 @@ if (isMainThread) {
     worker ??= new Worker(import.meta.filename)
     worker.postMessage(mutant)
     const began = performance.now()
-    const { summary, verdict } = await outcomeIn(worker).catch(async (error) => {
-      await worker.terminate()
+    const reply = once(worker, "message", { signal: AbortSignal.timeout(LIMIT_MS) })
+    const [{ summary, verdict }] = await reply.catch((error) => {
+      void worker.terminate()
       worker = undefined
-      return { verdict: "stopped", summary: error.message }
+      return [{ verdict: "undecided", summary: error.message }]
     })
     const { file, id, line, original, replacement } = mutant
     const seconds = Math.round((performance.now() - began) / 1000)
