@@ -55,7 +55,18 @@ const leads = (name: string, voters: number): Property => ({
     )
 })
 
+/** The operator's step alone makes one server the only voter, and the other one a learner. */
+const OtherIsLearner: Property = {
+  name: "OtherIsLearner",
+  reads: "world",
+  holds: ({ actors, left }) =>
+    left["changes"] !== 0 && actors.some((s) => {
+      const { learners, voters } = InForce(s)
+      return voters.join() === s.id && learners.length === 1 && learners[0] !== s.id
+    })
+}
+
 /** What models must reach, by name. */
 export const oneOfTwoSometimes: ReadonlyMap<string, Property> = new Map(
-  [leads("LeadsAlone", 1), leads("OtherIsBack", 2)].map((predicate) => [predicate.name, predicate])
+  [leads("LeadsAlone", 1), leads("OtherIsBack", 2), OtherIsLearner].map((predicate) => [predicate.name, predicate])
 )

@@ -171,6 +171,7 @@ export const readsSometimes: ReadonlyMap<string, Property> = new Map([
     ({ round, s }, { responses, servers }) =>
       round.told !== null && responses.some(({ by, to }) => to === s.id && isJoint(servers[by]!))
   ),
+  some("FollowerIsTold", ({ index, s }) => index !== undefined && s.role === "follower"),
   some("ConfirmedByHeartbeats", ({ round: { read }, s }) => read !== null && Confirmed(s, read)),
   // The round began before C_old,new was committed, and is confirmed with C_new committed.
   some(

@@ -163,6 +163,8 @@ const all: ReadonlyArray<Sometimes> = [
   step("InstallDropsConflict", ({ before, message, after }) =>
     message?.type === "InstallSnapshotRequest" && after.log.lastIncludedIndex > before.log.lastIncludedIndex
     && lastIndex(before.log) > lastIndex(after.log)),
+  step("DeposedByChunkReply", ({ before, message, after }) =>
+    message?.type === "InstallSnapshotResponse" && before.role === "leader" && after.currentTerm > before.currentTerm),
   step("StaleSnapshot", ({ before, message }) =>
     message?.type === "InstallSnapshotRequest" && message.term === before.currentTerm
     && message.lastIncludedIndex < before.commitIndex),

@@ -52,6 +52,9 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "save-then-send",
     "send-while-saving",
     "served-read-rounds",
+    "served-read-follower",
+    "addresses",
+    "zoo-snapshot-of-change",
     "apply"
   ],
   "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked", "locks-ephemeral"],

@@ -314,5 +314,12 @@ export const readMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: read, from: "index: s.commitIndex", to: "index: s.lastApplied" }],
     spec: [{ file: specRead, from: "index |-> s.commitIndex", to: "index |-> s.lastApplied" }],
     expected: [{ model: "read-apply", name: "ReadsAreFresh" }]
+  },
+  {
+    id: "Q24",
+    rule: "diss. 6.4",
+    title: "heartbeats of a later term confirm a round of reads that began in an earlier one",
+    edits: [{ file: vouch, from: " && s.currentTerm === read.term", to: "" }],
+    expected: [{ model: "zoo-round-outlives", name: "ServedReadsAreFresh" }]
   }
 ]
