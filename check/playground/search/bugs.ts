@@ -53,6 +53,7 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "send-while-saving",
     "served-read-rounds",
     "served-read-follower",
+    "served-read-change",
     "addresses",
     "zoo-snapshot-of-change",
     "apply"

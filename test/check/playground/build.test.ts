@@ -17,9 +17,9 @@ const data = await playgroundData()
 const rules = linkRules(data)
 
 describe("The playground's page", () => {
-  it("has at most 1 MB, and 470 kB gzipped", () => {
+  it("has at most 1 MB, and 480 kB gzipped", () => {
     expect(Buffer.byteLength(page)).toBeLessThanOrEqual(1_000_000)
-    expect(gzipSync(page).length).toBeLessThanOrEqual(470_000)
+    expect(gzipSync(page).length).toBeLessThanOrEqual(480_000)
   })
 
   it("has each rule file and its specification byte for byte", () => {

@@ -17,8 +17,9 @@ const LIMIT_MS = 60_000
 const data = await playgroundData()
 
 const editedBy = ({ end, file, replacement, start }) => {
-  const isStatement = /^([{;]|case |default:)/.test(replacement)
-  return data.texts[file].slice(0, start) + (isStatement ? replacement : `(${replacement})`)
+  // The editor takes a constant for a function only if it has no parentheses.
+  const isWhole = /^([{;]|case |default:|\(\) =>)/.test(replacement)
+  return data.texts[file].slice(0, start) + (isWhole ? replacement : `(${replacement})`)
     + data.texts[file].slice(end)
 }
 
