@@ -5,7 +5,7 @@ import type { Report } from "../campaign/Report.ts"
 import { nameOf } from "../run/Violation.ts"
 import { accountOf } from "./account.ts"
 import type { Chapter, List, ReportOptions } from "./account.ts"
-import { diagram } from "./diagram.ts"
+import { compact, diagram, wide } from "./diagram.ts"
 import { commandLine } from "./quoted.ts"
 import { lastEvents } from "./story.ts"
 import { styleFor } from "./style.ts"
@@ -36,8 +36,9 @@ const chapterHtml = ({ against, conclusion, events, from, heading, violating }: 
     `<li id="${stepId(chapter, number)}" class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}`
     + `${effects.length === 0 ? "" : `<em>${nameOf(server)} ${safe(effects.join("; "))}</em>`}</div></li>`
   )
+  const diagrams = [wide, compact].map((layout) => diagram(layout, shown, servers, marks))
   return `<h2>${safe(heading)}</h2>
-<div class="run" data-servers="${servers.length}"><ol>${rows.join("\n")}</ol>${diagram(shown, servers, marks)}</div>
+<div class="run" data-servers="${servers.length}"><ol>${rows.join("\n")}</ol>${diagrams.join("")}</div>
 ${block(statesTable(events), "states")}
 ${block(conclusion)}`
 }

@@ -242,7 +242,23 @@ describe.skipIf(chromium === undefined)(
         await page.goto(urlOf("drive"))
         await page.getByRole("link", { name: "violating step" }).first().click()
         expect(await isInWindow(page.locator("li.violating").first())).toBe(true)
-        expect(await isInWindow(page.locator("svg.names").first())).toBe(true)
+        expect(await isInWindow(page.locator("svg.names:visible").first())).toBe(true)
+      })
+
+      test("of drive shows every lane at full size, with the violating state beside its step", async () => {
+        await page.goto(urlOf("drive"))
+        await page.getByRole("link", { name: "violating step" }).first().click()
+        const run = page.locator(".run").first()
+        for (const name of await run.locator(".name:visible").all()) {
+          const { height, width: own, x } = await name.boundingBox()
+          expect(x + own).toBeLessThan(width)
+          expect(height).toBeGreaterThanOrEqual(14)
+        }
+        const state = await run.locator(".state.violating:visible").boundingBox()
+        const step = await run.locator("li.violating").boundingBox()
+        expect(state.x + state.width).toBeLessThan(width)
+        expect(state.y).toBeGreaterThanOrEqual(step.y)
+        expect(state.y + state.height).toBeLessThanOrEqual(Math.min(800, step.y + step.height))
       })
 
       test("of explore stays within the window, and keeps Hebrew arguments in their order", async () => {

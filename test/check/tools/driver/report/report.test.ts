@@ -75,8 +75,12 @@ test("the page has an arrow for each delivered message, and marks both steps of 
   const report = await drive(createAdapter("stale-tail"), { scenario: "stale-tail" })
   const page = pageOf(report)
   const delivered = textOf(report).match(/\d {2}s\d receives from /g)!
-  expect(page.match(/<path class="message"/g)).toHaveLength(delivered.length)
-  expect(page.match(/<rect class="state \w+ (violating|against)"/g)).toHaveLength(2)
+  const diagrams = page.split('<div class="diagram ').slice(1)
+  expect(diagrams).toHaveLength(2)
+  for (const diagram of diagrams) {
+    expect(diagram.match(/<path class="message"/g)).toHaveLength(delivered.length)
+    expect(diagram.match(/<rect class="state \w+ (violating|against)"/g)).toHaveLength(2)
+  }
   expect(page).not.toMatch(/NaN|undefined/)
 })
 
