@@ -1,6 +1,7 @@
 /**
  * A finding as one HTML file without scripts, which may load nothing. Small states get a column for each variable.
- * Large states get a list of changes for each step, and the whole state on a click.
+ * Large states get a list of changes for each step, and the whole state on a click. In a window that is too
+ * narrow for the columns, the cells of a step are stacked.
  */
 import { bodyText, digest, escaped } from "../../pages/markup.ts"
 import { pageStyle } from "../../pages/pageStyle.ts"
@@ -34,6 +35,8 @@ const breakable = (html: string, text: string): string =>
 interface Layout {
   readonly name: string
   readonly heads: ReadonlyArray<string>
+  /** In characters: the width in which the columns of `heads` are sure to fit. */
+  readonly width: number
   readonly cells: (index: number) => ReadonlyArray<string>
 }
 
@@ -50,9 +53,14 @@ const byVariable = (behaviour: ReadonlyArray<Step>): Layout | undefined => {
   const heads = [...widths.keys()].sort()
   const cell = (index: number, name: string): string => {
     const text = states[index]!.get(name)
-    return breakable(marked(safe(text ?? ""), index > 0 && text !== states[index - 1]!.get(name)), text ?? "")
+    const value = marked(safe(text ?? ""), index > 0 && text !== states[index - 1]!.get(name))
+    return `<span class="name">${safe(name)}</span>${breakable(value, text ?? "")}`
   }
-  return { name: "variables", heads, cells: (index) => heads.map((name) => cell(index, name)) }
+  const width = heads.reduce(
+    (sum, name) => sum + Math.max(name.length, Math.min(widths.get(name)!, longestUnbroken)) + 3,
+    0
+  )
+  return { name: "variables", heads, width, cells: (index) => heads.map((name) => cell(index, name)) }
 }
 
 const byChange = (finding: Finding, behaviour: ReadonlyArray<Step>): Layout => {
@@ -71,11 +79,26 @@ const byChange = (finding: Finding, behaviour: ReadonlyArray<Step>): Layout => {
     return (lines.join("") || `<div class="none">no change</div>`)
       + (index >= behaviour.length - wholeStates ? wholeState(index) : "")
   }
-  return { name: "changes", heads: ["changes"], cells: (index) => [cell(index)] }
+  return { name: "changes", heads: ["changes"], width: 40, cells: (index) => [cell(index)] }
 }
 
-const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>): string => {
-  const { cells, heads, name } = byVariable(behaviour) ?? byChange(finding, behaviour)
+/** A character of the table is at most 8 pixels wide. The margins, the step and the action take up to 330. */
+const styleFor = ({ width }: Layout): string => `${pageStyle}
+td .name { display: none; }
+@media (width < ${8 * width + 330}px) {
+  table, tbody, tfoot, tfoot tr, tfoot td { display: block; }
+  table.variables { overflow-wrap: anywhere; }
+  thead { display: none; }
+  tbody tr { display: grid; grid-template-columns: auto minmax(0, 1fr); border-bottom: 1px solid var(--line); }
+  tbody th, tbody td { padding: 2px 6px; border-bottom: 0; }
+  tbody td { grid-column: 2; }
+  table.variables tbody td { display: flex; flex-wrap: wrap; column-gap: 1ch; }
+  td .name { display: inline; }
+  td .name::after { content: ":"; }
+}
+`
+
+const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>, { cells, heads, name }: Layout): string => {
   const { loop = Infinity } = finding
   const rows = behaviour.map((step, index) =>
     `<tr id="step-${index}"${index >= loop ? ` class="loop"` : ""}><th>${index}</th>`
@@ -101,21 +124,23 @@ ${rows.join("\n")}
 export const pageOf = (finding: Finding): string => {
   const { behaviour = [], counts, detail = [], notes = [], title, verdict, witnesses = [] } = finding
   const lines = [...methodLines(finding), ...detail, ...witnesses.flatMap(witnessLines)]
+  const layout = byVariable(behaviour) ?? byChange(finding, behaviour)
+  const style = styleFor(layout)
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src '${digest(pageStyle)}'">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src '${digest(style)}'">
 <title>${escaped(printable(`${verdict}: ${title}`))}</title>
-<style>${pageStyle}</style>
+<style>${style}</style>
 </head>
 <body class="${safe(verdict)}">
 <h1><span>${safe(verdict)}</span> ${safe(title)}</h1>
 <p>${safe(countsText(counts))}</p>
 ${lines.length === 0 ? "" : `<pre>${safe(lines.join("\n"))}</pre>`}
 ${notes.map((note) => `<p>Note: ${safe(note)}</p>`).join("\n")}
-${behaviour.length === 0 ? "" : tableOf(finding, behaviour)}
+${behaviour.length === 0 ? "" : tableOf(finding, behaviour, layout)}
 </body>
 </html>
 `

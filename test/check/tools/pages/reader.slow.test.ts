@@ -119,6 +119,15 @@ describe.skipIf(chromium === undefined)(
         join(cwd, "explore.html"),
         pageOf({ verdict: "violated", title: "Safe is false", counts: {}, behaviour })
       )
+      const wide = [0, 1].map((n) => ({
+        action: n === 0 ? "Init" : "Grant",
+        args: [],
+        state: { acknowledged: false, coordinator: "undecided", participants: 3, timeouts: 0, writers: n }
+      }))
+      writeFileSync(
+        join(cwd, "variables.html"),
+        pageOf({ verdict: "violated", title: "NoWriter is false", counts: {}, behaviour: wide })
+      )
       browser = await openChromium(chromium)
       await browser.context.addInitScript({ content: remember })
       page = await browser.context.newPage()
@@ -259,6 +268,14 @@ describe.skipIf(chromium === undefined)(
         expect(state.x + state.width).toBeLessThan(width)
         expect(state.y).toBeGreaterThanOrEqual(step.y)
         expect(state.y + state.height).toBeLessThanOrEqual(Math.min(800, step.y + step.height))
+      })
+
+      test("of tlc or explore shows the last variable and its name without scrolling", async () => {
+        await page.goto(urlOf("variables"))
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
+        expect(await isInWindow(page.locator("#step-1 mark"))).toBe(true)
+        expect(await isInWindow(page.getByText("writers").filter({ visible: true }).last())).toBe(true)
+        expect(await page.locator("thead").isVisible()).toBe(width === 1280)
       })
 
       test("of explore stays within the window, and keeps Hebrew arguments in their order", async () => {
