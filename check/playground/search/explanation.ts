@@ -51,7 +51,7 @@ const messageDifferences = (actual: ReadonlyArray<string>, correct: ReadonlyArra
   const extra = actual.find((text) => !correct.includes(text))
   const missing = correct.find((text) => !actual.includes(text))
   if (extra === undefined) return missing === undefined ? [] : [`${missing} is not sent`]
-  if (missing === undefined) return [`${extra} is sent, which the correct rules never do here`]
+  if (missing === undefined) return [`${extra} is sent, which the rules in src/ never do here`]
   const [kind] = extra.split("(")
   return [`${extra} is sent instead of ${missing.replace(kind!, "")}`]
 }
@@ -74,7 +74,7 @@ const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string>
     moment.sent.slice(moment.parent?.sent.length).map((m) => `${m.type} ${m.source}→${m.dest} (${contents(m)})`)
   const reads = actual.reads.flatMap((read, n) => {
     if (read.answeredAt !== actual.depth || correct.reads[n]?.answeredAt !== undefined) return []
-    return [`${read.leader} replies to a read that correct rules keep waiting`]
+    return [`${read.leader} replies to a read that the rules in src/ keep waiting`]
   })
   const states = actual.ids.flatMap((id) => serverDifferences(actual.servers.get(id)!, correct.servers.get(id)!))
   return [
@@ -137,7 +137,7 @@ const layerDifferences = ({ spec, world }: ModelMoment, correct: ModelMoment): A
 const modelDifferences = (actual: ModelMoment, correct: ModelMoment): Array<string> => {
   if (same(actual.world, correct.world)) return []
   const [step, correctStep] = [describeModelStep(actual), describeModelStep(correct)]
-  if (step !== correctStep) return [`${step} (with the correct rules: ${correctStep})`]
+  if (step !== correctStep) return [`${step} (with the rules in src/: ${correctStep})`]
   const named = layerDifferences(actual, correct)
   if (named.length > 0) return named
   const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
@@ -158,7 +158,7 @@ export const differences = (actual: Moment, correct: Moment): ReadonlyArray<stri
   if (found.length > 0) return found
   // A rule that only decides whether to reply changes no state.
   return actual.violated.filter((name) => !correct.violated.includes(name))
-    .map((name) => `the changed rule decides differently in this state; with the correct rule, ${name} holds`)
+    .map((name) => `the changed rule decides differently in this state; with the rule in src/, ${name} holds`)
 }
 
 const raftLoss = (moment: RaftMoment, name: string): string | undefined => {

@@ -6,7 +6,10 @@ import { useSession } from "../session/session.ts"
 const bugs = offeredBugs(data)
 const edited = "(edited)"
 
-/** Chooses the rules: the correct ones, or a mutant of the zoo. A choice discards the user's edits. */
+/**
+ * Chooses the rules: those of the sources, or a mutant of the zoo. A choice discards the user's edits. The page is built
+ * from sources that may have been edited, so it does not call their rules correct.
+ */
 export const BugPicker = (): JSX.Element => {
   const { edits, mutant, setRules } = useSession()
   const isEdited = Object.keys(edits).length > 0
@@ -20,7 +23,7 @@ export const BugPicker = (): JSX.Element => {
         value={isEdited ? edited : mutant ?? ""}
         onChange={({ currentTarget }) => setRules({ mutant: currentTarget.value || undefined, edits: {} })}
       >
-        <option value="">Correct rules (choose a bug to inject)</option>
+        <option value="">As in src/ (choose a bug to inject)</option>
         {isEdited && <option value={edited}>Your edit{mutant !== undefined && ` of bug ${mutant}`}</option>}
         {[...Map.groupBy([...bugs, ...other], topicOf)].map(([topic, some]) => (
           <optgroup key={topic} label={topic}>

@@ -28,7 +28,7 @@ const SearchForm = (): JSX.Element => {
   const model = data.models[name]
   const offered = Object.values(data.models)
     .filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
-  const rules = files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the correct rules"
+  const rules = files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the rules in src/"
   const expected = bug?.shownBy.model === name ? bug.shownBy.name : undefined
   const verdict = outcome && shownVerdict(outcome, files.length > 0 || mutant !== undefined)
   const ask = (from: Question["from"], violates: string | undefined): void => {

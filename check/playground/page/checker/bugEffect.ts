@@ -32,7 +32,7 @@ const compare = (engine: Engine, moment: Moment, before: Comparison | undefined)
   if (before !== undefined && before.correct === undefined) return {}
   const refusal = before?.correct && engine.whyNot(before.correct, moment.line)
   if (refusal !== undefined) {
-    return { effect: `The correct rules do not allow this step${moment.kind === "raft" ? `: ${refusal}` : ""}.` }
+    return { effect: `The rules in src/ do not allow this step${moment.kind === "raft" ? `: ${refusal}` : ""}.` }
   }
   const correct = before?.correct ? engine.step(before.correct, moment.line).at(-1)! : engine.begin(moment.setup)
   const found = engine.differences(moment, correct)

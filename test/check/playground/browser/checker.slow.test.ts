@@ -74,7 +74,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     expect(stories).toMatchObject({
       C01: expect.stringMatching(/s1\.commitIndex is 1 instead of 0.*committed entry 1 .* is lost: s3 leads term 4/),
       C10: expect.stringMatching(/commitIndex is \d instead of \d.*is missing at s\d/),
-      Q02: expect.stringMatching(/replies to a read that correct rules keep waiting.*stale read/),
+      Q02: expect.stringMatching(/replies to a read that the rules in src\/ keep waiting.*stale read/),
       K08: expect.stringMatching(/instead of “.*EXPIRED.*from \{k=x\} to \{k=xx\}/),
       G07: expect.stringContaining("from {k1=x} to {}")
     })
