@@ -130,7 +130,7 @@ export const explore = Command.make("explore", parameters, (flags) =>
       peakBytes: found.peakBytes,
       labels,
       mustReach,
-      violations: violations.map((v) => ({ ...v, summary: summary(v) }))
+      violations: violations.map((v) => ({ ...v, summary: summary(spec, v) }))
     }, lines.join("\n"))
     yield* writePlayground(flags.html, () => ({ scenario: scenarioOfViolations(spec, violations, lines.join("\n")) }))
     if (violations.length > 0) return yield* violated

@@ -4,7 +4,7 @@ import { everyModel } from "../../check/models/table/load.ts"
 import { counterexampleText } from "../../check/models/counterexample/counterexampleText.ts"
 import { layerOf, modelOf } from "../../check/models/compare/Layer.ts"
 import { withProperties } from "../../check/models/compare/searchModels.ts"
-import { fromBehaviour } from "../../check/models/scenarios/runner/FromBehaviour.ts"
+import { fromBehaviour, openingSteps } from "../../check/models/scenarios/runner/FromBehaviour.ts"
 import { scenarioOfBehaviour } from "../../check/models/scenarios/runner/ModelRun.ts"
 import type { AnyWorld } from "../../check/models/scenarios/runner/ModelRunLayers.ts"
 import type { RaftWorld } from "../../check/models/families/RaftModel.ts"
@@ -30,13 +30,17 @@ export const modelWith = Effect.fnUntraced(function*(spec: ModelSpec, property: 
 
 export type Violation = ModelResult["violations"][number]
 
+/** The length of a run as its scenario and its page count it: with the opening script of a model of Raft. */
+const lengthOf = (spec: ModelSpec, trace: ReadonlyArray<unknown>): string =>
+  amount((spec.layer === "raft" ? openingSteps(spec) : 0) + trace.length - 1, "step")
+
 /** One line about a violation. */
-export const summary = (violation: Violation): string => {
+export const summary = (spec: ModelSpec, violation: Violation): string => {
   switch (violation.kind) {
     case "property":
-      return `violates ${violation.name} after ${amount(violation.trace.length - 1, "step")}`
+      return `violates ${violation.name} after ${lengthOf(spec, violation.trace)}`
     case "crash":
-      return `${violation.name} throws after ${amount(violation.trace.length - 1, "step")}: ${violation.error}`
+      return `${violation.name} throws after ${lengthOf(spec, violation.trace)}: ${violation.error}`
     case "dead":
       return `Dead prunes a message that still has an effect: at ${violation.actor}, ${JSON.stringify(violation.message)}`
     case "unreached":
@@ -44,7 +48,7 @@ export const summary = (violation: Violation): string => {
   }
 }
 
-const titleOf = (spec: ModelSpec, violation: Violation): string => `${spec.name} ${summary(violation)}`
+const titleOf = (spec: ModelSpec, violation: Violation): string => `${spec.name} ${summary(spec, violation)}`
 
 /** The step that throws, with the place in the rules. The step is taken again, because a result has no stack. */
 const crashText = (spec: ModelSpec, violation: Violation): string => {
@@ -84,5 +88,5 @@ export const scenarioOfViolations = (spec: ModelSpec, violations: ReadonlyArray<
   const inOneLine = report.trim().replaceAll(/\s*\n\s*/g, " · ")
   return first === undefined
     ? scenarioOfWorlds(spec, [], `The search found no counterexample in ${spec.name}. This is its initial state. The report: ${inOneLine}`)
-    : scenarioOfWorlds(spec, first.trace.map(({ world }) => world), titleOf(spec, first).replaceAll("\n", " "))
+    : scenarioOfWorlds(spec, first.trace.map(({ world }) => world), `${titleOf(spec, first).replaceAll("\n", " ")}.`)
 }

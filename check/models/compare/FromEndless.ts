@@ -28,13 +28,17 @@ export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: E
     if (!spec.applyAlone) while (cluster.execute({ type: "apply", server: step.after.id }));
     end()
   }
-  const first = chaotic.story.steps.length + stem.length + 1
+  // Each crash is a step of the scenario, but not of the story.
+  const beforeStem = chaotic.opening + chaotic.story.steps.length + gone.length
+  const numbers = [...chaotic.story.numbers ?? [], ...[...stem, ...loop].map((_, n) => beforeStem + n + 1)]
+  const first = beforeStem + stem.length + 1
   const last = first + loop.length - 1
   const title = loop.length === 0
     ? `violates ${name}: no further step is possible`
     : `violates ${name}: steps ${first} to ${last} repeat forever`
   return {
     text: runScenario(`${chaotic.text.trimEnd()}\n\n${lines.join("\n").trimEnd()}\n`, name).text,
-    story: { ...chaotic.story, title, steps: [...chaotic.story.steps, ...stem, ...loop] }
+    story: { ...chaotic.story, title, steps: [...chaotic.story.steps, ...stem, ...loop], numbers },
+    opening: chaotic.opening
   }
 }

@@ -11,7 +11,7 @@ const legend = [
 
 /** `heading` stands above the table, and the lines of `ending` follow the diagram. */
 export const toldText = (
-  { missing, story, text }: Told,
+  { missing, opening, story, text }: Told,
   heading: string = story.title,
   ending: ReadonlyArray<string> = []
 ): string =>
@@ -20,9 +20,12 @@ export const toldText = (
     "",
     spaceTime(story),
     ...legend,
+    ...opening === 0
+      ? []
+      : [`The model starts after step ${opening}. The scenario below has the steps that lead there.`],
     ...missing === undefined
       ? []
-      : ["", `Step ${missing.step} is not a step of the TypeScript core: ${missing.reason}`],
+      : ["", `Step ${opening + missing.step} is not a step of the TypeScript core: ${missing.reason}`],
     ...ending,
     "",
     "Scenario (save it, then: lockstep scenario FILE):",

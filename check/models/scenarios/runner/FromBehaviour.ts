@@ -25,6 +25,8 @@ export interface Told {
   /** The scenario, with its output. */
   readonly text: string
   readonly story: Story
+  /** The number of steps of the scenario before those of the story. */
+  readonly opening: number
   /**
    * The first step that the core lacks, counted from 1 (0: the first world isn't the model's root), and why. The scenario
    * ends before it; in the story it is a step of unknown name.
@@ -120,6 +122,17 @@ export const setupOf = (spec: RaftSpec): ReadonlyArray<string> => [
   ...(spec.applyAlone ? ["apply-alone"] : [])
 ]
 
+/** The lines of a scenario that lead to the model's initial state. */
+const openingOf = (spec: RaftSpec): ReadonlyArray<string> => [
+  ...setupOf(spec),
+  ...spec.root.map((command) => command === "lose" ? "# All messages sent so far are lost." : command),
+  "----"
+]
+
+/** The number of steps that the model's opening script takes in a scenario, and so in the playground. */
+export const openingSteps = (spec: RaftSpec): number =>
+  runScenario(`${openingOf(spec).join("\n")}\n`, spec.name).moment.depth
+
 /**
  * The behaviour told as a story, and as a scenario as far as it is one of the TypeScript core. `worlds[0]` is the root
  * of the model; worlds that repeat the one before (stuttering) are skipped. `title` is one line: what it shows.
@@ -127,13 +140,8 @@ export const setupOf = (spec: RaftSpec): ReadonlyArray<string> => [
 export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, title: string): Told => {
   const model = raftModel(spec)
   const cluster = rootOf(spec).cluster
-  const lines = [
-    `# ${title}`,
-    `# Model ${spec.name}: ${spec.about}.`,
-    ...setupOf(spec),
-    ...spec.root.map((command) => command === "lose" ? "# All messages sent so far are lost." : command),
-    "----"
-  ]
+  const opening = openingSteps(spec)
+  const lines = [`# ${title}`, `# Model ${spec.name}: ${spec.about}.`, ...openingOf(spec)]
   const steps: Array<LocalStep<Server, Message>> = []
   let missing: Told["missing"]
   let hasEnded = false
@@ -158,7 +166,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
       }
       steps.push(found.step)
       if (missing === undefined && !hasEnded && changesAddress(found.step)) {
-        lines.push("", `# The scenario ends before step ${steps.length}, because no command changes a server's address.`)
+        lines.push("", `# The scenario ends before step ${opening + steps.length}, because no command changes a server's address.`)
         hasEnded = true
       }
       if (missing === undefined && !hasEnded) {
@@ -171,10 +179,11 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
       world = found.world
     }
   }
-  if (missing !== undefined) lines.push("", `# Step ${missing.step} is not a step of the Raft core: ${missing.reason}`)
+  if (missing !== undefined) lines.push("", `# Step ${opening + missing.step} is not a step of the Raft core: ${missing.reason}`)
   return {
     text: runScenario(`${lines.join("\n")}\n`, title).text,
-    story: { title, servers: model.root.actors, steps },
+    story: { title, servers: model.root.actors, steps, numbers: steps.map((_, n) => opening + n + 1) },
+    opening,
     ...(missing === undefined ? {} : { missing })
   }
 }

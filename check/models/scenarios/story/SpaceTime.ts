@@ -1,6 +1,6 @@
 /** A story as a space-time diagram: a column a server, time runs down, an arrow where a message arrives. */
 import type { Message } from "../../../../src/raft/Message.ts"
-import { actionWords, changeWords, maxWidth, sendersOf, stateWords } from "./Story.ts"
+import { actionWords, changeWords, maxWidth, sendersOf, stateWords, stepNumber } from "./Story.ts"
 import { wrap } from "../../../tools/pages/text.ts"
 import type { Story } from "./Story.ts"
 
@@ -55,13 +55,13 @@ export const spaceTime = (story: Story): string => {
   story.steps.forEach((step, n) => {
     const { after, before, message } = step
     const line = lifelines()
-    put(line, 0, String(n + 1).padStart(stepWidth - 2))
+    put(line, 0, String(stepNumber(story, n)).padStart(stepWidth - 2))
     const to = column(after.id)
     if (message === undefined) {
       put(line, to + 2, actionWords(step).join(" "))
     } else {
       const from = column(message.source)
-      const number = `(${sentIn[n] === undefined ? "?" : sentIn[n]! + 1})`
+      const number = `(${sentIn[n] === undefined ? "?" : stepNumber(story, sentIn[n]!)})`
       const left = Math.min(from, to) + 1
       const length = Math.abs(from - to) - 1
       const name = shortName[message.type] + number

@@ -18,7 +18,12 @@ export interface Story {
   readonly servers: ReadonlyArray<Server>
   /** One step of one server each (`before.id`); all other servers stay as they are. */
   readonly steps: ReadonlyArray<LocalStep<Server, Message>>
+  /** The number of each step in the scenario that replays the story. By default, the steps count from 1. */
+  readonly numbers?: ReadonlyArray<number>
 }
+
+/** The number that is shown for the step at this index. */
+export const stepNumber = ({ numbers }: Story, index: number): number => numbers?.[index] ?? index + 1
 
 /** The step that a cluster's observer was told of, at the time it is told. */
 export const stepOf = (

@@ -1,6 +1,6 @@
 /** A story as a table: a row a step; in the acting server's column what it has become, with what changed. */
 import type { Server } from "../../../../src/raft/Server.ts"
-import { actionWords, changeWords, maxWidth, stateWords } from "./Story.ts"
+import { actionWords, changeWords, maxWidth, stateWords, stepNumber } from "./Story.ts"
 import { wrap } from "../../../tools/pages/text.ts"
 import type { Story } from "./Story.ts"
 
@@ -26,7 +26,7 @@ export const storyTable = (story: Story): string => {
     const cell = changes.length > 0 ? changes : [step.sends.length > 0 ? "(sends)" : "(same)"]
     last.set(after.id, after)
     rows.push({
-      step: String(n + 1),
+      step: String(stepNumber(story, n)),
       action: actionWords(step),
       cells: ids.map((id) => id === after.id ? cell : [])
     })

@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { livenessNames } from "../../../../check/models/raft/Liveness.ts"
+import { runScenario } from "../../../../check/models/scenarios/runner/Scenario.ts"
+import { successors } from "../../../../check/tools/explorer/Naive.ts"
 import { fromEndless } from "../../../../check/models/compare/FromEndless.ts"
 import { exploreLiveness, livenessViolations } from "../../../../check/models/compare/checkLiveness.ts"
 import { raftModels, specDirectory } from "../../../../check/models/table/load.ts"
@@ -37,6 +39,16 @@ it("an endless behaviour is told as a scenario, and what repeats is marked", () 
   const { story, text } = fromEndless(spec, { name: "Nothing", chaos: [root], gone: [], stem: [], loop: [] })
   expect(story.title).toBe("violates Nothing: no further step is possible")
   expect(text).toContain("# The network becomes stable: ")
+})
+
+it("the steps that repeat have the numbers that they have in the scenario, after the opening and the crashes", () => {
+  const spec = models.find(({ root, servers }) => servers === 3 && root.length > 0)!
+  const model = raftModel(spec)
+  const { step } = successors(model, model.root).find(({ step }) => step.message === undefined)!
+  const gone = model.root.actors.map(({ id }) => id).filter((id) => id !== step.after.id).slice(0, 1)
+  const { story, text } = fromEndless(spec, { name: "Nothing", chaos: [model.root], gone, stem: [], loop: [step] })
+  const { depth } = runScenario(text, "endless").moment
+  expect(story).toMatchObject({ title: `violates Nothing: steps ${depth} to ${depth} repeat forever`, numbers: [depth] })
 })
 
 it("an exploration that is stopped says so, and gives no verdict", async () => {

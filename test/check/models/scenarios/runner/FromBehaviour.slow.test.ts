@@ -48,14 +48,15 @@ describe.each(models)("Model $name", (spec) => {
     await fc.assert(
       fc.property(choices, (numbers) => {
         const worlds = walk(model, numbers)
-        const { missing, story, text } = fromBehaviour(spec, worlds.map(throughTla), "a walk")
+        const { missing, opening, story, text } = fromBehaviour(spec, worlds.map(throughTla), "a walk")
         expect(missing).toBeUndefined()
         expect(story.steps.length).toBeGreaterThan(0)
         const replayed = runScenario(text, "walk.txt")
         expect(replayed.differences).toEqual([])
         expect(replayed.violations).toEqual([])
         const end = spec.name === "addresses" ? /^# The scenario ends before step (\d+)/m.exec(text) : null
-        expect([...replayed.cluster.servers.values()]).toEqual(worlds.at(end ? Number(end[1]) - 1 : -1)!.actors)
+        expect([...replayed.cluster.servers.values()]).toEqual(worlds.at(end ? Number(end[1]) - opening - 1 : -1)!.actors)
+        expect(replayed.moment.depth).toBe(end ? Number(end[1]) - 1 : story.numbers.at(-1))
       }),
       { numRuns: 20, seed: 1 }
     )
