@@ -35,7 +35,7 @@ test.each<readonly [string, ReadonlyArray<Call>, Call]>([
   ["which lacks 140", adds, [1, "read", null, numbers.toSpliced(40, 1)]],
   ["nobody wrote its part 7", adds, [1, "read", null, numbers.toSpliced(40, 0, 7)]],
   ['which lacks "<140>"', appends, [1, "get", null, joined(numbers.toSpliced(40, 1))]],
-  ['nobody wrote its part "<7><140>', appends, [1, "get", null, joined(numbers.toSpliced(40, 0, 7))]]
+  ['nobody wrote its part #70 "<7><140>', appends, [1, "get", null, joined(numbers.toSpliced(40, 0, 7))]]
 ])("a long result is shown at its wrong element: %s", async (expected, writes, read) => {
   expect(await sentences([...writes, read])).toContain(expected)
 })

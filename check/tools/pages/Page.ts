@@ -9,7 +9,7 @@ import { withoutTypes } from "./withoutTypes.ts"
 import type { Picture } from "./Picture.ts"
 
 /** The script's modules, each after those that it imports. */
-const modules = ["../text", "../Picture", "../Columns", "shorten", "Scene", "ObjectScene", "StoryScene", "CourseScene", "CycleScene", "Shapes", "Viewport", "TimeAxis", "CycleLayout", "CycleShapes", "Labels", "View", "Overview", "Details", "Legend", "Report", "Gestures", "main"]
+const modules = ["../text", "../Picture", "../Columns", "../ValueLabels", "Scene", "ObjectScene", "StoryScene", "CourseScene", "CycleScene", "Shapes", "Viewport", "TimeAxis", "CycleLayout", "CycleShapes", "Labels", "View", "Overview", "Details", "Legend", "Report", "Gestures", "main"]
 
 const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
 const source = (name: string) => readFileSync(new URL(`./browser/${name}`, import.meta.url), "utf8")

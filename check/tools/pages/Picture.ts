@@ -9,6 +9,8 @@ export interface Picture {
   /** The terminal's text for the same result, which `page` adds. */
   readonly report?: string
   readonly texts: ReadonlyArray<string>
+  /** The highest number in the labels of long values (ValueLabels.ts). */
+  readonly labelCount?: number
   readonly operations: Operations
   /** The file's name for each client that is not called by its number. */
   readonly clientNames?: Readonly<Record<number, string | number>>
@@ -64,6 +66,7 @@ export type Sheet = ObjectSheet | StorySheet | CourseSheet | CircleSheet
 /** The operations on one object, `count` of them from number `first` on. */
 export interface ObjectSheet {
   readonly kind: "object"
+  /** The key. */
   readonly name: string
   readonly verdict: "ok" | "illegal" | "unknown"
   /** The verdict as a sentence, with its reason. */
@@ -145,6 +148,15 @@ export interface CourseBar {
   readonly facts: ReadonlyArray<readonly [name: string, text: string]>
 }
 
+/** An operation of a transaction. */
+export interface Step {
+  /** With its whole key and value. */
+  readonly text: string
+  /** Three labels, from the longest to the shortest. */
+  readonly labels: ReadonlyArray<string>
+  readonly isCited: boolean
+}
+
 /** Transactions of which each must come before the next, and the last before the first; or some that one read contradicts. */
 export interface CircleSheet {
   readonly kind: "circle"
@@ -161,7 +173,9 @@ export interface CircleSheet {
     /** Numbers of events; `null`: nobody knows its end. */
     readonly call: number
     readonly return: number | null
-    readonly operations: ReadonlyArray<string>
+    /** The operations as the terminal lists them. */
+    readonly summary: string
+    readonly operations: ReadonlyArray<Step>
     readonly isRead: boolean
     readonly outcome: "committed" | "aborted" | "unknown"
   }>

@@ -41,18 +41,40 @@ export const wrap = (words: ReadonlyArray<string>, width: number): Array<string>
   return lines
 }
 
-/** Writes control characters as escapes, so that a name or a message cannot drive a terminal. */
-export const printable = (line: string): string =>
-  line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) =>
-    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
+/** Controls, characters without a shape, and all spaces but the ordinary one. */
+const unseen = /(?! )[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u
 
-/** Like `printable`, but line breaks and tabs stay. A JSON document keeps its values, because the escapes are JSON's. */
-export const printableText = (text: string): string => text.replaceAll(/[^\t\n -~]+/g, printable)
-
-const rightToLeft = String.raw`\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}`
+const isNormal = (text: string): boolean => text.normalize() === text
 
 /**
- * Words in a right-to-left script, such as Hebrew. A browser reverses the numbers and punctuation that follow them,
- * and shows `[1 3 2]` as `[2 3 1]`, unless the words are isolated.
+ * Escapes the characters that could drive a terminal, or make different texts look the same. An "e" with a combining
+ * accent looks like "é", so a letter that is not in Unicode's NFC has its marks escaped. The escapes are JSON's.
  */
-export const rightToLeftWords = new RegExp(String.raw`([${rightToLeft}](?:[ \p{M}\p{Join_C}]*[${rightToLeft}])*)`, "gu")
+export const printable = (line: string): string => {
+  if (!/[^ -~]/.test(line) || (!unseen.test(line) && isNormal(line))) return line
+  return line.replaceAll(/.[\p{M}\u1160-\u11ff]+|[^ -~]/gsu, (letter) =>
+    Array.from(letter, (c, n) =>
+      unseen.test(c) || !isNormal(n === 0 ? c : letter)
+        ? c.replaceAll(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
+        : c).join(""))
+}
+
+/** Like `printable`, but line breaks and tabs stay. A JSON document keeps its values. */
+export const printableText = (text: string): string => text.replaceAll(/[^\t\n]+/g, printable)
+
+const rightToLeft = String.raw`[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]`
+const hasRightToLeft = new RegExp(rightToLeft, "u")
+
+/** A JSON string, which may be cut off by the end of its line. Of a string that holds a document, its inner strings. */
+const jsonString = String.raw`(?<=^|[\s(\[{,:"])(\\?")(?![\[{])((?:[^"\\\n]|\\.)*?)(?=\1|$)\1?`
+/** Right-to-left words outside of a string, with the numbers and punctuation between them. */
+const bareWords = String.raw`${rightToLeft}(?:[^\n"A-Za-z()\[\]{}]*${rightToLeft})?`
+const isolatable = new RegExp(`${jsonString}|${bareWords}`, "gmu")
+
+/**
+ * Puts each value that has a right-to-left script, such as Hebrew, between the isolates U+2068 and U+2069. Without
+ * them, a browser reverses the numbers and punctuation around it, and shows `[1 3 2]` as `[2 3 1]`.
+ */
+export const isolated = (text: string): string =>
+  !hasRightToLeft.test(text) ? text : text.replaceAll(isolatable, (all, quote: string = "", value: string = all) =>
+    hasRightToLeft.test(value) ? `${quote}\u2068${value}\u2069${all.slice(quote.length + value.length)}` : all)

@@ -1,7 +1,7 @@
 /** The visualization of a history of transactions, with one sheet for each anomaly. */
 import { emptyPicture } from "../pages/emptyPicture.ts"
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
-import { abbreviated, closingLines, counted, heading, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
+import { closingLines, counted, heading, operationsShown, smallestFirst } from "./explain/anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
 import type { TransactionsReport } from "./verify.ts"
 
@@ -15,11 +15,6 @@ const CYCLE = "each transaction must come before the next, and the last one befo
 export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
   const { name, reason, steps, transactions } = anomaly
   const at = (called: string) => transactions.findIndex((transaction) => transaction.name === called)
-  /** The position of an operation among those that are shown. */
-  const shownAt = (called: string, operation: number): number => {
-    const { cited, operations } = transactions[at(called)]!
-    return abbreviated(operations.map((_, n) => String(n)), cited).indexOf(String(operation))
-  }
   return {
     kind: "circle",
     name,
@@ -28,7 +23,8 @@ export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
     notes: closingLines(anomaly),
     transactions: transactions.map((t) => ({
       ...t,
-      operations: operationsShown(t),
+      summary: operationsShown(t),
+      operations: t.operations.map((text, n) => ({ text, labels: t.labels[n]!, isCited: t.cited.includes(n) })),
       isRead: t.operations.every((operation) => operation.startsWith("r "))
     })),
     steps: steps.map(({ from, joins, kind, reason: why, to }) => ({
@@ -36,7 +32,7 @@ export const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
       to: at(to),
       kind,
       reason: why,
-      ...(joins === undefined ? {} : { joins: [shownAt(from, joins[0]), shownAt(to, joins[1])] as const })
+      ...(joins === undefined ? {} : { joins })
     }))
   }
 }

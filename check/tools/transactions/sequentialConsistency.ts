@@ -4,11 +4,13 @@ import type { CheckOptions } from "../linearizability/check/check.ts"
 import { describeCall } from "../linearizability/history/describe.ts"
 import type { History, Operation } from "../linearizability/history/History.ts"
 import type { Model } from "../linearizability/history/Model.ts"
+import { withLabels } from "../linearizability/history/reportLabels.ts"
 import { canonical } from "../linearizability/history/Texts.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { kv, kvEmpty } from "../linearizability/models/kv.ts"
 import { cas, register } from "../linearizability/models/register.ts"
 import type { SequentialVerdict } from "../linearizability/weaker/promises.ts"
+import { keyText, ValueLabels } from "../pages/ValueLabels.ts"
 import type { ExplainedAnomaly } from "./explain/explain.ts"
 import type { MicroOperation, Transaction } from "./input/Transaction.ts"
 import { verifyTransactions } from "./verifyTransactions.ts"
@@ -34,7 +36,8 @@ export const decideSequential = (
   const transactions = operations.map(transactionOf)
   const { anomalies, verdict } = verifyTransactions(transactions, "strong-session-serializable", deadline, memoryBytes)
   if (verdict === "unknown") return undefined
-  return verdict === "ok" ? { verdict } : { verdict, reason: reasonFor(anomalies[0], operations, history) }
+  if (verdict === "ok") return { verdict }
+  return { verdict, reason: withLabels(new ValueLabels(), () => reasonFor(anomalies[0], operations, history)) }
 }
 
 /**
@@ -99,7 +102,7 @@ const reasonFor = (
   const involved = anomaly.transactions.map(({ line }) => line - 1).sort((a, b) => a - b).map((n) => {
     const x = operations[n]!
     const line = history.lines[x.row]!
-    const place = `${x.key === "" ? "" : ` on ${x.key}`}${line === 0 ? "" : ` (line ${line})`}`
+    const place = `${x.key === "" ? "" : ` on ${keyText(x.key)}`}${line === 0 ? "" : ` (line ${line})`}`
     return `client ${history.clientName(x.client)}'s ${describeCall(x)}${place}`
   })
   const more = involved.length > NAMED ? ` and ${involved.length - NAMED} more` : ""

@@ -6,7 +6,9 @@
 // operations that came in between are few, as many as are concurrent. So a violation is found at the very return that
 // makes it one.
 import { prefixesOf } from "../explain/prefixes.ts"
-import { describeCall } from "../history/describe.ts"
+import { ValueLabels } from "../../pages/ValueLabels.ts"
+import { withLabels } from "../history/reportLabels.ts"
+import { describeOperation } from "../history/describe.ts"
 import { COMPLETED } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -155,7 +157,7 @@ export class OnlineObject {
       this.giveUp(end)
       return undefined
     }
-    const violation = this.#explain(i, entry, asOpen)
+    const violation = withLabels(new ValueLabels(), () => this.#explain(i, entry, asOpen))
     this.#stop({ verdict: "illegal", violation })
     return violation
   }
@@ -202,7 +204,7 @@ export class OnlineObject {
     const found = isThere
       ? prefixesOf(this.#search, numbers, operation, { i, known }, this.#machine, this.#budget())
       : undefined
-    const words = `client ${known.client}'s ${(this.#model.describe ?? describeCall)(known)}`
+    const words = `client ${known.client}'s ${describeOperation(this.#model, known)}`
     const before = known.applied === false ? this.#returned : this.#returned - 1
     return {
       key: this.#key,

@@ -1,7 +1,7 @@
 // How far one gets with a history that is not linearizable: the states that are possible just before the return with
 // which it stopped being so, an order that leads to each, and why nothing goes on from there.
 import { Breadth, follow, within } from "../procedures/breadth.ts"
-import { describeCall, describeState } from "../history/describe.ts"
+import { describeOperation, describeState } from "../history/describe.ts"
 import type { ClientNames, History, Operation } from "../history/History.ts"
 import { NOT_ALLOWED } from "../procedures/machine.ts"
 import type { Machine } from "../procedures/machine.ts"
@@ -64,7 +64,7 @@ export const prefixesOf = (
   if (typeof ways === "string") return undefined
   const describe = (s: number): string => describeState(machine.model, machine.state(s), names)
   const client = names.get(blocked.known.client) ?? blocked.known.client
-  const words = `client ${client}'s ${(machine.model.describe ?? describeCall)(blocked.known)}`
+  const words = `client ${client}'s ${describeOperation(machine.model, blocked.known)}`
   return ways.map(({ done, from, order, state }) => {
     let s = from
     const states = order.map((i) => (s = machine.next(s, machine.kind(operation(i)))))

@@ -1,4 +1,5 @@
 // A set.
+import { labelled } from "../history/reportLabels.ts"
 import { elementwise } from "../procedures/elementwise.ts"
 import { growOnly } from "../procedures/growOnly.ts"
 import { orGeneral } from "../procedures/race.ts"
@@ -38,7 +39,7 @@ export const set: Model<ReadonlyArray<string>> = {
   reads: (x: Operation) => x.op === "read" || x.op === "contains" || (x.return !== null && x.output === false),
   alike: sameCall,
   from: (value) => (Array.isArray(value) ? { ...set, init: [...new Set((value as ReadonlyArray<Json>).map(canonical))].sort() } : undefined),
-  describeState: (elements) => `{${elements.join(", ")}}`,
+  describeState: (elements) => `{${elements.map((element) => labelled(element)).join(", ")}}`,
   procedure: (history, model) => {
     const grown = growOnly(history)
     const byElement = elementwise(history, model)

@@ -1,4 +1,5 @@
 // A register with versions, as etcd and ZooKeeper have them.
+import { labelled } from "../history/reportLabels.ts"
 import type { Model } from "../history/Model.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
@@ -45,5 +46,6 @@ export const versioned: Model<Versioned> = {
     return isHit ? changed(state, to, x.output) : state
   },
   alike: sameCall,
-  describeState: ({ isExact, value, version }) => `${value} in version ${version}${isExact ? "" : " or later"}`
+  describeState: ({ isExact, value, version }) =>
+    `${labelled(value)} in version ${version}${isExact ? "" : " or later"}`
 }

@@ -1,4 +1,5 @@
 // The versioned key-value store of MIT 6.5840 (labs since 2025): a put names the version that it replaces.
+import { short } from "../history/describe.ts"
 import type { Model, ShapeOf } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 import { versionChain } from "../procedures/versionChain.ts"
@@ -43,6 +44,6 @@ export const versionedKv: Model<Stored> = {
   },
   reads: ({ op, output }) => op === "get" || output === "ErrVersion" || output === "ErrNoKey",
   alike: sameCall,
-  describeState: ({ value, version }) => (version === 0 ? "no key" : `${JSON.stringify(value)} in version ${version}`),
+  describeState: ({ value, version }) => (version === 0 ? "no key" : `${short(value)} in version ${version}`),
   procedure: versionChain
 }

@@ -1,12 +1,12 @@
 /** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
-import { withDistinctTexts } from "../history/abridge.ts"
+import { labelsOf, withLabels } from "../history/reportLabels.ts"
 import { describeState } from "../history/describe.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Explanation } from "../history/Result.ts"
 import { columnsOf } from "../../pages/Columns.ts"
 import { amount, printable, wrap } from "../../pages/text.ts"
-import { operationWords, outcomeOf, shortened } from "./Words.ts"
+import { operationWords, outcomeOf } from "./Words.ts"
 
 export interface TimelineOptions {
   /** Characters of a line, at least 40. */
@@ -22,7 +22,6 @@ const fewRows = 6
 /** Operations of the context among them. */
 const mostContext = 3
 
-const labelLength = 100
 /** A line break within several spaces would hide how many a value has. */
 const LONE_SPACE = /(?<! ) (?! )/
 
@@ -39,7 +38,7 @@ export interface Explainable {
  * its context, and `>` stands for an end that nobody knows. Where there is no room for words there are the numbers.
  */
 export const explanationText = (history: History, model: Model, explained: Explainable, options: TimelineOptions = {}): string =>
-  withDistinctTexts(() => timelineText(history, model, explained, options))
+  withLabels(labelsOf(explained.explanation), () => timelineText(history, model, explained, options))
 
 const timelineText = (
   history: History,
@@ -51,7 +50,7 @@ const timelineText = (
   const rows = rowsOf(history, explanation)
   const others = operations - rows.filter((row) => outcomeOf(history, row) !== "failed").length
   const words: Words = {
-    of: (row) => shortened(printable(operationWords(history, row, model)), labelLength),
+    of: (row) => operationWords(history, row, model),
     byClient: (row) => `${words.of(row)} by ${clientWords(history, history.clients[row]!)}`,
     paragraph: (text, indent) => wrap(printable(text).split(LONE_SPACE), width - indent.length).map((line) => indent + line),
     width
@@ -75,7 +74,7 @@ const timelineText = (
     "",
     ...rows.map((row, n) => `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`),
     "",
-    ...(explanation.isMinimal ? [] : words.paragraph("The search for a smaller core reached its limit.", "")),
+    ...(explanation.isMinimal ? [] : words.paragraph(`The search for a smaller core reached ${explanation.isOutOfTime === true ? "the time" : "its"} limit.`, "")),
     ...words.paragraph(closing(explanation, words.byClient(explanation.blocked), describeState(model, model.init, history.clientNames)), "")
   ]
   return lines.map((line) => line.trimEnd()).join("\n")

@@ -1,6 +1,5 @@
 /** What explanations and pictures of histories say alike. */
-import { withoutMiddle } from "../history/abridge.ts"
-import { describeCall } from "../history/describe.ts"
+import { describeOperation } from "../history/describe.ts"
 import { APPLIED, FAILED, isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -13,11 +12,4 @@ export const outcomeOf = (history: History, i: number): "returned" | "unknown" |
 
 /** The operation in row `i` in few words. */
 export const operationWords = (history: History, i: number, model: Model): string =>
-  (model.describe ?? describeCall)(history.operation(i))
-
-/** Of a text of more than `length` characters the beginning, the end, and how long it is. */
-export const shortened = (text: string, length: number): string => {
-  if (text.length <= length) return text
-  const head = Math.floor(length / 3)
-  return `${withoutMiddle(text, head, length - head)} (${text.length} characters)`
-}
+  describeOperation(model, history.operation(i))

@@ -1,4 +1,6 @@
 // Checks a history for the property of its workload, key by key.
+import { ValueLabels } from "../../pages/ValueLabels.ts"
+import { withLabels } from "../history/reportLabels.ts"
 import { History, isAnswered } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import { NO_UPDATE } from "../history/outcomes.ts"
@@ -39,9 +41,10 @@ export const checkWorkload = (
   const { calls, keyNames } = history
   const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes }
   const byKey = Map.groupBy(calls.keys(), (row) => history.keys[row]!)
+  const labels = new ValueLabels()
   const judged = Array.from(byKey, ([key, rows]) => ({
     key: keyNames[key]!,
-    ...workload.judge(history, rows.sort((a, b) => calls[a]! - calls[b]!), budget)
+    ...withLabels(labels, () => workload.judge(history, rows.sort((a, b) => calls[a]! - calls[b]!), budget))
   }))
   const isEmpty = judged.every(({ verdict }) => verdict === "ok")
     && !byKey.values().some((rows) => hasUpdate(history, rows, workload))

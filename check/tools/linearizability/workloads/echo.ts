@@ -1,4 +1,5 @@
 // The echo workload of Maelstrom.
+import { compared, labelled } from "../history/reportLabels.ts"
 import { isAnswered } from "../history/History.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
@@ -27,8 +28,9 @@ export const echo: Workload<null> = {
     const wrong = answered.filter((row) => !isEcho(texts.json(values[row]!), texts.json(outputs[row]!)))
     const [first] = wrong
     if (first === undefined) return { verdict: "ok" }
-    const reason = `${mention(history, first)} sent ${texts.text(values[first]!)}, and the reply was `
-      + `${texts.text(outputs[first]!)}${firstOf(wrong.length, answered.length, "replies")}`
+    const [sent, reply] = [values, outputs].map((column) => labelled(texts.text(column[first]!)))
+    const reason = compared(`${mention(history, first)} sent ${sent!}, and the reply was ${reply!}`)
+      + firstOf(wrong.length, answered.length, "replies")
     return { verdict: "illegal", rows: [first], reason }
   }
 }

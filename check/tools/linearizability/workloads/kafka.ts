@@ -1,4 +1,6 @@
 // The kafka workload of Maelstrom and Jepsen: clients send messages to append-only logs, and poll them by offset.
+import { labelled } from "../history/reportLabels.ts"
+import { keyText } from "../../pages/ValueLabels.ts"
 import { isAnswered } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import { anomaliesOf, hasOnKey, unpolled } from "./kafkaAnomalies.ts"
@@ -14,7 +16,8 @@ const judge = (history: History, rows: ReadonlyArray<number>): Judgement => {
   const run = runOf(history, rows)
   const again = run.sent.find((send) => run.logs.get(send.key)!.sends.get(send.message) !== send)
   if (again !== undefined) {
-    const reason = `${mention(history, again.row)} sends message ${again.message} to key ${again.key} again, `
+    const reason =
+      `${mention(history, again.row)} sends message ${labelled(again.message)} to key ${keyText(again.key)} again, `
       + "but the check needs distinct messages on each key"
     return { verdict: "unknown", reason }
   }

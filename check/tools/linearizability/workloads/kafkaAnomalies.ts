@@ -1,4 +1,6 @@
 // The ways in which a history can violate the kafka workload. Each function finds those of one rule.
+import { labelled } from "../history/reportLabels.ts"
+import { keyText } from "../../pages/ValueLabels.ts"
 import { FAILED, isAnswered } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Json } from "../history/Texts.ts"
@@ -31,10 +33,11 @@ const keysOf = ({ texts, values }: History, row: number): ReadonlyArray<string> 
 
 /** `the poll of line 7 has message 3 at offset 2` */
 const has = (history: History, { message, offset, row }: Entry): string =>
-  `${mention(history, row)} has message ${message}${offset === undefined ? "" : ` at offset ${offset}`}`
+  `${mention(history, row)} has message ${labelled(message)}${offset === undefined ? "" : ` at offset ${offset}`}`
 
 /** The same, with the key. */
-export const hasOnKey = (history: History, entry: Entry): string => `${has(history, entry)} of key ${entry.key}`
+export const hasOnKey = (history: History, entry: Entry): string =>
+  `${has(history, entry)} of key ${keyText(entry.key)}`
 
 /** An offset has one message, and a message has one offset. */
 function* offsets({ history, logs, placed }: Run): Generator<Anomaly> {

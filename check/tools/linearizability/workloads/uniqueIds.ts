@@ -1,4 +1,5 @@
 // The unique-ids workload of Jepsen and Maelstrom.
+import { labelled } from "../history/reportLabels.ts"
 import { isAnswered } from "../history/History.ts"
 import { canonical } from "../history/Texts.ts"
 import { anything } from "../models/shapes.ts"
@@ -28,7 +29,7 @@ export const uniqueIds: Workload<ReadonlyArray<string>> = {
     const [second] = repeats
     if (second === undefined) return { verdict: "ok" }
     const first = firstWith.get(outputs[second]!)!
-    const reason = `${mention(history, second)} returned ${texts.text(outputs[second]!)}, `
+    const reason = `${mention(history, second)} returned ${labelled(texts.text(outputs[second]!))}, `
       + `as ${mention(history, first)} did${firstOf(repeats.length, answered.length, "IDs")}`
     return { verdict: "illegal", rows: [first, second], reason }
   }

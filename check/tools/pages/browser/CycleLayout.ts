@@ -1,5 +1,6 @@
 // The geometry of a dependency cycle in pixels: a frame for each transaction from start to end, a box for each of its
 // steps, and labelled arrows. Each transaction has a lane of its own, and the labels stand between the lanes.
+import type { Step } from "../Picture.ts"
 import type { Arrow, Bar } from "./Scene.ts"
 import { barHeight, gutter } from "./Viewport.ts"
 import type { Viewport } from "./Viewport.ts"
@@ -15,6 +16,13 @@ export interface TextBox extends Box {
   readonly text: string
 }
 
+/** The text for one step, or the count of some steps that are left out. `step` is the position of the first. */
+interface StepLabel {
+  readonly text: string
+  readonly step: number
+  readonly isJoined: boolean
+}
+
 export interface Place {
   readonly x: number
   readonly y: number
@@ -24,7 +32,7 @@ export interface CycleLayout {
   readonly transactions: ReadonlyArray<{
     readonly bar: Bar
     readonly frame: Box
-    readonly steps: ReadonlyArray<TextBox & { readonly isJoined: boolean }>
+    readonly steps: ReadonlyArray<TextBox & StepLabel>
   }>
   readonly arrows: ReadonlyArray<{
     readonly item: number
@@ -58,7 +66,8 @@ export const cycleLayout = (port: Viewport, widthOf: WidthOf): CycleLayout => {
     if (steps === undefined) return [edgeOf(source.frame, 1, isDown), edgeOf(target.frame, 0, !isDown)]
     // Arrows in opposite directions stay apart, even between the same two steps.
     const share = isDown ? 0.35 : 0.65
-    return [edgeOf(source.steps[steps[0]]!, share, isDown), edgeOf(target.steps[steps[1]]!, share, !isDown)]
+    const [from, to] = [source, target].map((each, n) => each.steps.find(({ step }) => step === steps[n])!)
+    return [edgeOf(from!, share, isDown), edgeOf(to!, share, !isDown)]
   }
   return {
     transactions,
@@ -88,8 +97,31 @@ const edgeOf = ({ height, width, x, y }: Box, share: number, isBottom: boolean):
 })
 
 /**
+ * The ways to label the steps, from the most detailed on. The important steps and the others each take one of their
+ * labels, or the others are only counted. So no label is cut, and no two steps come to look the same.
+ */
+const labellings = [[0, 0], [0, 1], [1, 1], [1, 2], [2, 2], [0], [1], [2]] as const
+
+const stepLabels = (
+  steps: ReadonlyArray<Step>,
+  joined: ReadonlySet<number>,
+  [ofImportant, ofOthers]: (typeof labellings)[number]
+): ReadonlyArray<StepLabel> => {
+  const formOf = (step: number): number | undefined =>
+    (joined.size > 0 ? joined.has(step) : steps[step]!.isCited) ? ofImportant : ofOthers
+  const labels: Array<StepLabel> = []
+  for (let step = 0, next = 1; step < steps.length; step = next++) {
+    const form = formOf(step)
+    if (form === undefined) { while (next < steps.length && formOf(next) === undefined) next++ }
+    const text = form === undefined ? `+${next - step}` : steps[step]!.labels[form]!
+    labels.push({ text, step, isJoined: joined.has(step) })
+  }
+  return labels
+}
+
+/**
  * The steps in their order. A history has no times for steps, so they are spread over the frame, and reach beyond a
- * frame that is too short. If the canvas is too narrow, the steps that no arrow joins shrink first.
+ * frame that is too short.
  */
 const stepBoxes = (
   port: Viewport,
@@ -97,26 +129,25 @@ const stepBoxes = (
   frame: Box,
   widthOf: WidthOf
 ): CycleLayout["transactions"][number]["steps"] => {
-  const joined = new Set(port.scene.arrows.flatMap(({ fromLane, steps: ends, toLane }) => [
-    fromLane === lane ? ends?.[0] : undefined,
-    toLane === lane ? ends?.[1] : undefined
-  ]))
-  const wanted = steps.map((text) => widthOf(text) + 2 * stepPadding)
-  const sumOf = (isJoined: boolean): number =>
-    wanted.reduce((sum, width, n) => (joined.has(n) === isJoined ? sum + width : sum), 0)
-  const gaps = (steps.length + 1) * stepPadding
-  const room = Math.max(1, port.room - gaps)
-  const joinedWidth = Math.min(sumOf(true), Math.max(0.8 * room, room - sumOf(false)))
-  const otherWidth = Math.min(sumOf(false), room - joinedWidth)
-  const length = Math.max(frame.width, joinedWidth + otherWidth + gaps)
-  const gap = (length - joinedWidth - otherWidth) / (steps.length + 1)
+  const joined = new Set(
+    port.scene.arrows.flatMap(({ fromLane, steps: ends, toLane }) =>
+      ends?.filter((_, n) => [fromLane, toLane][n] === lane) ?? []
+    )
+  )
+  const boxWidth = ({ text }: StepLabel): number => widthOf(text) + 2 * stepPadding
+  const lengthOf = (some: ReadonlyArray<StepLabel>): number =>
+    some.reduce((sum, label) => sum + boxWidth(label) + stepPadding, stepPadding)
+  const choices = labellings.map((labelling) => stepLabels(steps, joined, labelling))
+  const labels = choices.find((some) => some.length * stepPadding < port.room && lengthOf(some) <= port.room)
+    ?? choices.at(-1)!
+  const length = Math.max(frame.width, lengthOf(labels))
+  const gap = stepPadding + (length - lengthOf(labels)) / (labels.length + 1)
   const centred = frame.x + (frame.width - length) / 2
   const isFrameSeen = frame.x >= gutter && frame.x + frame.width <= port.width
   let x = isFrameSeen ? Math.max(gutter, Math.min(centred, port.width - length)) : centred
-  return steps.map((text, n) => {
-    const isJoined = joined.has(n)
-    const width = wanted[n]! * ((isJoined ? joinedWidth : otherWidth) / sumOf(isJoined))
+  return labels.map((label) => {
+    const width = boxWidth(label)
     x += gap + width
-    return { x: x - width, y: port.topOf(lane), width, height: barHeight, text, isJoined }
+    return { ...label, x: x - width, y: port.topOf(lane), width, height: barHeight }
   })
 }

@@ -21,15 +21,20 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
     const { name, outcome } = transactions[item]!
     return outcome === "aborted" ? `${name} aborted` : name
   }
-  const titleOf = (item: number) => `${labelOf(item)}: ${transactions[item]!.operations.join(", ")}`
+  const titleOf = (item: number) => `${labelOf(item)}: ${transactions[item]!.summary}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
-    const { line, outcome, process } = transactions[item]!
+    const { line, operations, outcome, process } = transactions[item]!
     const reasons = steps.flatMap(
       (
         step
       ): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : [])
     )
-    return [["process", String(process)], ["line", String(line)], ["outcome", outcome], ...reasons]
+    // The shortest label has the numbers that the drawing may show.
+    const whole = operations.map((
+      { labels, text },
+      n
+    ): Fact => [labels.at(-1) === text ? `step ${n + 1}` : labels.at(-1)!, text])
+    return [["process", String(process)], ["line", String(line)], ["outcome", outcome], ...reasons, ...whole]
   }
   const items = transactions.map((_, item) => item)
   const scene: Scene = {
@@ -37,13 +42,13 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
       name: labelOf(item),
       hint: `${name}, of process ${process}`
     })),
-    bars: transactions.map(({ call, isRead, operations, outcome, return: returned }, item) => ({
+    bars: transactions.map(({ call, isRead, operations, outcome, return: returned, summary }, item) => ({
       item,
       lane: item,
       from: times.indexOf(call),
       to: returned === null ? Infinity : endOf(item),
       drawnTo: endOf(item),
-      label: operations.join(", "),
+      label: summary,
       look: outcome === "aborted" ? "failed" : isRead ? "read" : "change",
       mark: "none",
       steps: operations
@@ -88,7 +93,7 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
           ? items.map((item) => ({
             item,
             sign: labelOf(item),
-            text: transactions[item]!.operations.join(", "),
+            text: transactions[item]!.summary,
             hint: ""
           }))
           : steps.map((step) => ({

@@ -1,7 +1,8 @@
 // Paints the layout of a dependency cycle on a canvas.
+import { isolated } from "../text.ts"
 import { stepPadding } from "./CycleLayout.ts"
 import type { CycleLayout } from "./CycleLayout.ts"
-import { arrowHead, fitted, outlineOpen } from "./Shapes.ts"
+import { arrowHead, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
 
 /** `isChosen` tells which transactions are highlighted, with the arrows that leave them. */
@@ -41,7 +42,7 @@ export const paintCycle = (
     c.roundRect(x, y, width, height, 3)
     paint("--ground", isJoined ? "--arrow" : "--line", isJoined)
     c.fillStyle = colour("--text")
-    c.fillText(fitted(c, text, width - 2 * stepPadding + 1), x + stepPadding, y + height / 2 + 0.5)
+    c.fillText(isolated(text), x + stepPadding, y + height / 2 + 0.5)
   }
   for (const { item, label: { height, text, width, x, y } } of arrows) {
     c.fillStyle = colour("--ground")

@@ -1,10 +1,10 @@
 // Lists beside the drawing, and the small window at the pointer. All text goes in as text, never as HTML.
-import { rightToLeftWords, printable } from "../text.ts"
+import { isolated, printable, printableText } from "../text.ts"
 import type { Fact, Section } from "./Scene.ts"
 
-/** A text with its right-to-left words isolated, and its control characters escaped. Line breaks and tabs stay. */
+/** A text with its right-to-left values isolated, and its control characters escaped. Line breaks and tabs stay. */
 export const textNodes = (text: string): ReadonlyArray<Node | string> =>
-  text.replaceAll(/[^\t\n]+/g, printable).split(rightToLeftWords)
+  isolated(printableText(text)).split(/[\u2068\u2069]/)
     .map((part, n) => n % 2 === 0 ? part : Object.assign(document.createElement("bdi"), { textContent: part }))
 
 /** An element with attributes and children. */
@@ -27,8 +27,14 @@ export const scrollToCurrent = (list: Element): void => {
   list.scrollTop += Math.min(current.top - top, Math.max(0, current.bottom - bottom))
 }
 
+/** A longer fact stands in a box that scrolls, and is left out of the window at the pointer. */
+export const isLongFact = ([, text]: Fact): boolean => text.length > 300
+
 const factList = (facts: ReadonlyArray<Fact>): HTMLElement =>
-  element("dl", {}, ...facts.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]))
+  element("dl", {}, ...facts.flatMap((fact) => [
+    element("dt", {}, fact[0]),
+    element("dd", isLongFact(fact) ? { class: "long", tabindex: "0" } : {}, fact[1])
+  ]))
 
 /** The sections, with buttons for the items that one can go to. */
 export const sectionElements = (
@@ -65,7 +71,7 @@ export class Tooltip {
 
   show(title: string, facts: ReadonlyArray<Fact>, x: number, y: number) {
     const box = this.#element
-    box.replaceChildren(element("strong", {}, printable(title)), factList(facts))
+    box.replaceChildren(element("strong", {}, printable(title)), factList(facts.filter((fact) => !isLongFact(fact))))
     box.hidden = false
     const left = x + 16 + box.offsetWidth > innerWidth ? x - 16 - box.offsetWidth : x + 16
     const top = y + 16 + box.offsetHeight > innerHeight ? y - 16 - box.offsetHeight : y + 16

@@ -23,14 +23,17 @@ const stepsAround = 6
 
 const nameOf = ({ clientNames }: Picture, client: number): string => String(clientNames?.[client] ?? client)
 
+/** A core that could not be shrunk may be the whole history, and then marks nothing that matters. */
+const hasUsefulCore = ({ core, isMinimal }: ObjectSheet): boolean => isMinimal || core.length <= mostAtFirst
+
 export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => {
   const { operations, texts } = picture
   const marks = new Map<number, Mark>()
   const mark = (items: ReadonlyArray<number>, how: Mark) => items.forEach((item) => item >= 0 && marks.set(item, how))
   mark(sheet.context, "context")
-  mark(sheet.core, "core")
+  if (hasUsefulCore(sheet)) mark(sheet.core, "core")
   const { isUndetermined = false } = sheet
-  if (sheet.blocked !== null && (isUndetermined || !sheet.core.includes(sheet.blocked))) mark([sheet.blocked], "blocked")
+  if (sheet.blocked !== null && (isUndetermined || marks.get(sheet.blocked) !== "core")) mark([sheet.blocked], "blocked")
   const words = isUndetermined ? { ...markWords, blocked: "the search ended here; the call may be correct" } : markWords
   const byCall = (items: Iterable<number>) => [...items].sort((a, b) => a - b)
   const all = Array.from({ length: sheet.count }, (_, n) => sheet.first + n)
@@ -103,8 +106,14 @@ const markWords: Readonly<Record<Mark, string>> = {
 
 const markSigns: Readonly<Record<Mark, string>> = { core: "◆", context: "◇", blocked: "■", none: "" }
 
-const coreNote = ({ before, core, isMinimal, isUndetermined }: ObjectSheet) => {
+const coreNote = (sheet: ObjectSheet) => {
+  const { before, core, isMinimal, isUndetermined } = sheet
   if (core.length === 0) return "Nothing is known of why."
+  if (!hasUsefulCore(sheet)) {
+    return isUndetermined === true
+      ? "The faulty call could not be determined. The search ended at ■."
+      : `The search for a small core reached its limit. The history has an order until ■ returns; ${before.toLocaleString("en")} had returned before.`
+  }
   if (isUndetermined === true) return "The faulty call could not be determined. The marked operations (◆, ■) have no order, and the search ended at ■."
   const who = core.length === 1 ? "This operation (◆) has" : `These ${core.length.toLocaleString("en")} operations (◆) have`
   const fewer = isMinimal ? "" : " Perhaps fewer of them would do: the search reached its limit."

@@ -1,6 +1,6 @@
 // What is drawn, whatever it tells: lanes, and on them bars, points and arrows along columns. Columns are the moments at
 // which something happens, in their order and equally far apart, so that short and long operations can both be seen.
-import type { Clock } from "../Picture.ts"
+import type { Clock, Step } from "../Picture.ts"
 
 /** How something stands out. Never by colour alone: each has a sign or a line of its own. */
 export type Mark = "core" | "context" | "blocked" | "none"
@@ -20,7 +20,7 @@ export interface Bar {
   /** The label gets its place before others, however short the bar is. So do the labels of marked bars. */
   readonly isReadWhole?: boolean
   /** The operations of a transaction. They are drawn in place of the label. */
-  readonly steps?: ReadonlyArray<string>
+  readonly steps?: ReadonlyArray<Step>
 }
 
 export interface Point {

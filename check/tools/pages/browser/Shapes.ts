@@ -1,5 +1,4 @@
 // Shapes on a canvas, and their colours.
-import { rightToLeftWords } from "../text.ts"
 
 export type Colours = (name: string) => string
 
@@ -15,13 +14,6 @@ export const coloursOf = (element: Element): Colours => {
     return value
   }
 }
-
-/** A text for a canvas, in which right-to-left words do not reorder what is around them. */
-export const isolated = (text: string): string => text.replaceAll(rightToLeftWords, "\u2067$1\u2069")
-
-/** The isolated text if it fits, and otherwise an ellipsis or nothing. */
-export const fitted = (c: CanvasRenderingContext2D, text: string, width: number): string =>
-  [isolated(text), "…"].find((shown) => c.measureText(shown).width <= width) ?? ""
 
 /** A bar that is torn off at its right end: nobody knows where it ends. */
 export const outlineOpen = (c: CanvasRenderingContext2D, x: number, y: number, width: number, height: number) => {

@@ -1,13 +1,13 @@
 // A scene on a canvas: how it is drawn, and what lies under a pointer.
-import { cycleLayout, stepPadding } from "./CycleLayout.ts"
+import { cycleLayout } from "./CycleLayout.ts"
 import { paintCycle } from "./CycleShapes.ts"
 import { laneDepth, laneLabels, wrapped } from "./Labels.ts"
 import type { Label, Measure } from "./Labels.ts"
-import { shortenerOf } from "./shorten.ts"
-import { printable } from "../text.ts"
+import { isolated, printable } from "../text.ts"
 import type { Bar, Path, Scene } from "./Scene.ts"
-import type { Shorten } from "./shorten.ts"
-import { coloursOf, cross, diamond, fitted, hatch, isolated, outlineOpen } from "./Shapes.ts"
+import { numbered } from "../ValueLabels.ts"
+import type { ValueLabels } from "../ValueLabels.ts"
+import { coloursOf, cross, diamond, hatch, outlineOpen } from "./Shapes.ts"
 import type { Colours } from "./Shapes.ts"
 import { timeTicks } from "./TimeAxis.ts"
 import { barHeight, gutter, head, leastWidth } from "./Viewport.ts"
@@ -16,8 +16,8 @@ import type { Viewport } from "./Viewport.ts"
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 
-/** The name of a lane has up to three lines in the small font. */
-const laneNameLength = 26
+/** The name of a lane has up to four lines in the small font. */
+const laneNameLength = 52
 const laneNameLine = 11
 
 export class View {
@@ -34,13 +34,12 @@ export class View {
   readonly #context: CanvasRenderingContext2D
   #isDue = false
   #lanes: Array<Array<Bar>> = []
-  #shortenName: Shorten = shortenerOf([])
-  /** For the labels of points, and the steps of transactions. */
-  #shortenLabel: Shorten = shortenerOf([])
+  readonly #labels: ValueLabels
   /** Where words were drawn on and below bars, in this drawing. */
   #words: Array<readonly [x: number, y: number, width: number, height: number]> = []
 
-  constructor(canvas: HTMLCanvasElement, port: Viewport) {
+  constructor(canvas: HTMLCanvasElement, port: Viewport, labels: ValueLabels) {
+    this.#labels = labels
     this.canvas = canvas
     this.port = port
     port.onChange = () => this.draw()
@@ -65,21 +64,10 @@ export class View {
     return this.#widthOf(text)
   }
 
-  /** A label that is shortened to a width, as far as its differences from the others allow. */
-  #labelWithin(label: string, width: number): string {
-    const text = printable(label)
-    if (this.#widthOf(text) <= width) return text
-    let length = Math.floor(width / this.#widthOf("0"))
-    while (length > 0 && this.#widthOf(this.#shortenLabel(text, length)) > width) length--
-    return this.#shortenLabel(text, length)
-  }
-
   /** Another scene; the part of it that is seen stays as it was. */
   show(scene: Scene, path: Path | undefined) {
     this.#lanes = scene.lanes.map(() => [])
     for (const bar of scene.bars) this.#lanes[bar.lane]!.push(bar)
-    this.#shortenName = shortenerOf(scene.lanes.map(({ name }) => printable(name)))
-    this.#shortenLabel = shortenerOf([...scene.points.map(({ label }) => label), ...scene.bars.flatMap(({ steps = [] }) => steps)].map(printable))
     this.port.scene = scene
     this.path = path
     this.draw()
@@ -155,13 +143,8 @@ export class View {
   }
 
   #drawCycle(colour: Colours) {
-    const { arrows, transactions } = cycleLayout(this.port, (text) => this.#widthOf(printable(text)))
-    const shortened = transactions.map((transaction) => ({
-      ...transaction,
-      steps: transaction.steps.map((step) => ({ ...step, text: this.#labelWithin(step.text, step.width - 2 * stepPadding + 1) }))
-    }))
     const isChosen = (item: number) => item === this.selected || item === this.hovered || this.found.has(item)
-    paintCycle(this.#context, { arrows, transactions: shortened }, colour, isChosen)
+    paintCycle(this.#context, cycleLayout(this.port, this.#widthOf), colour, isChosen)
   }
 
   #isInSight(lane: number): boolean {
@@ -179,7 +162,7 @@ export class View {
       }
       if (y < head) return
       c.fillStyle = colour("--muted")
-      const [text, room] = [this.#shortenName(printable(name), laneNameLength), gutter - 9]
+      const [text, room] = [this.#labels.of(name, laneNameLength), gutter - 9]
       const lines = this.#measure(text, false) <= room ? [text] : wrapped(text, room, this.#measure)
       for (const [k, line] of lines.entries()) c.fillText(isolated(line), 8, y + (k - (lines.length - 1) / 2) * laneNameLine)
     })
@@ -353,7 +336,9 @@ export class View {
       if (point.mark !== "none") diamond(c, x, y, 8)
       else c.arc(x, y, isChosen ? 6 : 4.5, 0, 2 * Math.PI)
       c.fill()
-      const text = fitted(c, this.#labelWithin(point.label, room - 10), room - 10)
+      // The column of a point is the number of its step.
+      const [label, length] = [printable(point.label), (room - 10) / this.#widthOf("0")]
+      const text = isolated(label.length <= length ? label : length < 14 ? "" : numbered(point.at, label, length))
       c.fillStyle = colour("--ground")
       const { width } = c.measureText(text)
       c.globalAlpha = 0.8

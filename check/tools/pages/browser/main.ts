@@ -2,16 +2,15 @@
 import type { Picture, Sheet } from "../Picture.ts"
 import { circleDrawing } from "./CycleScene.ts"
 import { courseDrawing } from "./CourseScene.ts"
-import { element, scrollToCurrent, sectionElements, textNodes, Tooltip } from "./Details.ts"
+import { element, isLongFact, scrollToCurrent, sectionElements, textNodes, Tooltip } from "./Details.ts"
 import { listenToGestures } from "./Gestures.ts"
 import { legendElements } from "./Legend.ts"
 import { objectDrawing } from "./ObjectScene.ts"
 import { Overview, Scrollbar } from "./Overview.ts"
 import { noteOf, reasonOf, showReport } from "./Report.ts"
-import { shortenerOf } from "./shorten.ts"
 import { printable } from "../text.ts"
 import type { Drawing, Scene } from "./Scene.ts"
-import type { Shorten } from "./shorten.ts"
+import { keyText, ValueLabels } from "../ValueLabels.ts"
 import { storyDrawing } from "./StoryScene.ts"
 import { View } from "./View.ts"
 import { Viewport } from "./Viewport.ts"
@@ -65,18 +64,21 @@ class Page {
   /** Where n, p, comma and point have got to; Enter selects it. */
   #current: number | undefined
   #found: ReadonlyArray<{ readonly sheet: number; readonly item: number }> = []
+  /** The sheet whose name is the text to find, until it has been opened; else -1. */
+  #exact = -1
   /** The words of each item of each sheet, from the first search on. */
   #index: ReadonlyArray<{ readonly sheet: number; readonly item: number; readonly words: string }> | undefined
-  readonly #shortenName: Shorten
+  /** For the names of sheets and lanes. */
+  readonly #labels: ValueLabels
 
   constructor(picture: Picture) {
     this.#picture = picture
-    this.#shortenName = shortenerOf(picture.sheets.map(({ name }) => printable(name)))
+    this.#labels = new ValueLabels(picture.labelCount)
     document.body.classList.toggle("alone", picture.sheets.length === 1)
     $("filter").hidden = picture.sheets.length < 12
     this.#drawing = this.#drawingOf(picture.sheets[0]!)
     this.#port = new Viewport(this.#drawing.scene)
-    this.#view = new View($("view"), this.#port)
+    this.#view = new View($("view"), this.#port, this.#labels)
     this.#view.hiddenGroups = this.#hidden
     this.#overview = new Overview($("overview"), this.#port)
     const scrollbar = new Scrollbar($("scrollbar"), this.#port)
@@ -115,8 +117,8 @@ class Page {
     return this.#port.scene
   }
 
-  #nameOf({ name }: Sheet): string {
-    return this.#shortenName(printable(name), sheetNameLength)
+  #nameOf({ kind, name }: Sheet): string {
+    return this.#labels.of(kind !== "object" ? name : name === "" ? "(no key)" : keyText(name), sheetNameLength)
   }
 
   #openSheet(n: number) {
@@ -130,7 +132,7 @@ class Page {
     this.#order = 0
     this.#isNarrow = false
     // A long name would push the cause out of view.
-    $("reason").replaceChildren(...textNodes(printable(reasonOf(sheet)).replace(printable(sheet.name), () => this.#nameOf(sheet))))
+    $("reason").replaceChildren(...textNodes(printable(reasonOf(sheet)).replace(keyText(sheet.name), () => this.#nameOf(sheet))))
     this.#listSheets()
     this.#show(this.#drawing.scene)
     this.#showFirst()
@@ -223,7 +225,7 @@ class Page {
   }
 
   #say(title: string, facts: ReadonlyArray<readonly [string, string]>) {
-    $("said").textContent = `${title}. ${facts.map(([name, text]) => `${name}: ${text}`).join("; ")}`
+    $("said").textContent = `${title}. ${facts.filter((fact) => !isLongFact(fact)).map(([name, text]) => `${name}: ${text}`).join("; ")}`
   }
 
   #details() {
@@ -257,6 +259,7 @@ class Page {
     })
     const isNamed = sheets.map(({ name }) => printable(name).toLowerCase().includes(wanted))
     this.#found = wanted === "" ? [] : this.#index.filter(({ sheet, words }) => isNamed[sheet]! || words.includes(wanted))
+    this.#exact = sheets.findIndex(({ name }) => name === text || name === text.trim())
     $("found").textContent = wanted === "" ? "" : `${this.#found.length.toLocaleString("en")} found`
     this.#markFound()
   }
@@ -266,12 +269,14 @@ class Page {
     this.#view.draw()
   }
 
-  /** Goes to the next item that was found. The first is on the open sheet, or on the nearest after it. */
+  /** Goes to the next item that was found. The first is on the exact sheet, on the open one, or on the nearest after it. */
   #nextFound(by: 1 | -1) {
     const found = this.#found
     if (found.length === 0) return
-    const at = found.findIndex(({ item, sheet }) => sheet === this.#sheet && item === this.#selected)
-    const next = at < 0 ? Math.max(0, found.findIndex(({ sheet }) => sheet >= this.#sheet)) : (at + by + found.length) % found.length
+    const start = this.#exact < 0 ? this.#sheet : this.#exact
+    this.#exact = -1
+    const at = found.findIndex(({ item, sheet }) => sheet === start && sheet === this.#sheet && item === this.#selected)
+    const next = at < 0 ? Math.max(0, found.findIndex(({ sheet }) => sheet >= start)) : (at + by + found.length) % found.length
     const { item, sheet } = found[next]!
     if (sheet !== this.#sheet) this.#openSheet(sheet)
     this.#go(item)
@@ -352,9 +357,9 @@ class Page {
       if (event.ctrlKey || event.metaKey || event.altKey) return
       const target = event.target as HTMLElement
       if (target instanceof HTMLInputElement || target.closest("dialog") !== null) return
-      // Buttons have their own Enter and Space, lists their own arrows.
-      if (target instanceof HTMLButtonElement && (event.key === "Enter" || event.key === " ")) return
-      if (target.closest("nav, aside") !== null && event.key.startsWith("Arrow")) return
+      // Buttons and summaries have their own Enter and Space, and whatever scrolls has its own arrows.
+      if (target.matches("button, summary") && (event.key === "Enter" || event.key === " ")) return
+      if (target.closest("nav, aside, #report") !== null && event.key.startsWith("Arrow")) return
       const action = actions[event.key]
       if (action === undefined) return
       event.preventDefault()

@@ -1,23 +1,46 @@
 // Claims in words. The narrator names transactions T1, T2, ... as it mentions them, and remembers the operations and
 // list elements that it cited, so that abbreviations keep them.
+import { labelsOf } from "../../linearizability/history/reportLabels.ts"
 import { canonical } from "../../linearizability/history/Texts.ts"
+import { wholeLength } from "../../pages/ValueLabels.ts"
+import type { ValueLabels } from "../../pages/ValueLabels.ts"
 import { abbreviated } from "./anomalyText.ts"
 import { firstDifference, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Ordered } from "./claims.ts"
 import { ABORTED, INITIAL, READ, UNREAD, WRITE } from "../history/Transactions.ts"
 import type { Transactions } from "../history/Transactions.ts"
 
+/** The room for a key or a value in the three labels of an operation. A phone has room for little more than a number. */
+export const LABEL_LENGTHS: ReadonlyArray<number> = [wholeLength, 24, 6]
+
+/** The operations of a transaction. */
+export interface Operations {
+  /** With whole keys and values. */
+  readonly operations: ReadonlyArray<string>
+  /** Three labels for each operation, from the longest to the shortest. Sentences have the numbers of the first. */
+  readonly labels: ReadonlyArray<ReadonlyArray<string>>
+  /** The positions in `operations` that a reason mentions. */
+  readonly cited: ReadonlyArray<number>
+}
+
 export class Narrator {
   readonly history: Transactions
   readonly #restated: (claim: Claim) => Claim
+  readonly #labels: ValueLabels
   readonly #names = new Map<number, string>()
   /** The cited operations; for a read, the positions of the cited elements. */
   readonly #cited = new Map<number, Set<number>>()
   readonly #orders: Array<string> = []
 
-  /** `restated` puts a claim in terms of `history`. */
-  constructor(history: Transactions, restated: (claim: Claim) => Claim = (claim) => claim) {
+  /** `restated` puts a claim in terms of `history`, which may be a projection of `recorded`. */
+  constructor(
+    history: Transactions,
+    restated: (claim: Claim) => Claim = (claim) => claim,
+    recorded: Transactions = history
+  ) {
     this.#restated = restated
+    this.#labels = labelsOf(recorded)
+    this.#labels.beginPart()
     this.history = history
   }
 
@@ -36,18 +59,17 @@ export class Narrator {
     return this.#names.get(transaction)!
   }
 
-  /** All operations of a transaction, and the positions of those that were cited. */
-  operations(
-    transaction: number
-  ): { readonly operations: ReadonlyArray<string>; readonly cited: ReadonlyArray<number> } {
-    const { kinds, workload } = this.history
+  operations(transaction: number): Operations {
+    const { kinds, values, workload } = this.history
     const all = operationsOf(this.history, transaction)
+    const text = (i: number, length: number): string =>
+      kinds.at(i) === READ
+        ? `r ${this.#key(i, length)} ${this.#result(i, length)}`
+        : `${workload === "append" ? "append" : "w"} ${this.#key(i, length)} ${this.#value(values.at(i), length)}`
+    const byLength = LABEL_LENGTHS.map((length) => all.map((i) => text(i, length)))
     return {
-      operations: all.map((i) =>
-        kinds.at(i) === READ
-          ? `r ${this.#key(i)} ${this.#result(i)}`
-          : `${workload === "append" ? "append" : "w"} ${this.#key(i)} ${this.#value(this.history.values.at(i))}`
-      ),
+      operations: all.map((i) => text(i, Infinity)),
+      labels: all.map((_, n) => byLength.map((labels) => labels[n]!)),
       cited: all.flatMap((i, n) => (this.#cited.has(i) ? [n] : []))
     }
   }
@@ -56,7 +78,7 @@ export class Narrator {
   keyOf(given: Claim): string | undefined {
     const claim = this.#restated(given)
     if (claim.is === "ended") return undefined
-    return this.#key("first" in claim ? claim.first : claim.read)
+    return this.history.keyName(this.history.keys.at("first" in claim ? claim.first : claim.read))
   }
 
   /** The two operations that a dependency joins, as positions in their transactions. */
@@ -69,7 +91,7 @@ export class Narrator {
   }
 
   tell(claim: Claim): string {
-    return this.#sentence(this.#restated(claim))
+    return this.#labels.compared(this.#sentence(this.#restated(claim)))
   }
 
   #sentence(claim: Claim): string {
@@ -201,8 +223,8 @@ export class Narrator {
     return this.#key(operation).replace(/^(?=-?\d)/, "key ")
   }
 
-  #key(operation: number): string {
-    return this.history.keyName(this.history.keys.at(operation))
+  #key(operation: number, length?: number): string {
+    return this.#labels.of(this.history.keyText(this.history.keys.at(operation)), length)
   }
 
   #written(write: number): string {
@@ -210,15 +232,20 @@ export class Narrator {
     return this.#value(this.history.values.at(write))
   }
 
-  #value(value: number): string {
-    return value === INITIAL ? "nil" : canonical(this.history.valueOf(value))
+  #value(value: number, length?: number): string {
+    return value === INITIAL ? "nil" : this.#labels.of(canonical(this.history.valueOf(value)), length)
   }
 
-  #result(read: number): string {
+  #result(read: number, length: number = wholeLength): string {
     const history = this.history
     if (history.values.at(read) === UNREAD || history.outcomes.at(history.ownerOf(read)) === ABORTED) return "?"
-    const values = valuesRead(history, read).map((value) => this.#value(value))
-    if (history.workload !== "append") return values[0]!
-    return `[${abbreviated(values, this.#cited.get(read) ?? []).join(" ")}]`
+    const values = valuesRead(history, read)
+    if (history.workload !== "append") return this.#value(values[0]!, length)
+    const whole = `[${values.map((value) => this.#value(value, Infinity)).join(" ")}]`
+    if (length !== wholeLength) return this.#labels.of(whole, length)
+    const shown = abbreviated(values.map(String), this.#cited.get(read) ?? [])
+    const list = `[${shown.map((value) => value === "…" ? value : this.#value(Number(value), length)).join(" ")}]`
+    // Two abbreviated lists may differ only in their gaps.
+    return shown.length === values.length ? list : `${this.#labels.of(whole, 0)} ${list}`
   }
 }

@@ -20,9 +20,8 @@ export const abbreviated = (items: ReadonlyArray<string>, positions: Iterable<nu
 }
 
 /** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
-export const operationsShown = (
-  { cited, operations }: ExplainedAnomaly["transactions"][number]
-): ReadonlyArray<string> => abbreviated(operations, cited)
+export const operationsShown = ({ cited, labels }: ExplainedAnomaly["transactions"][number]): string =>
+  abbreviated(labels.map(([longest]) => longest!), cited).join(", ")
 
 /** The examples in the order in which reports show them. */
 export const smallestFirst = (anomalies: ReadonlyArray<ExplainedAnomaly>): ReadonlyArray<ExplainedAnomaly> =>
@@ -58,7 +57,7 @@ export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> =
   heading(anomaly),
   ...[
     ...anomaly.transactions.map((t) =>
-      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`
+      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t)}`
     ),
     ...anomaly.steps.map(stepLine),
     ...(anomaly.reason === undefined ? [] : [anomaly.reason]),

@@ -14,6 +14,7 @@ import { nameOf } from "../graph/anomalyNames.ts"
 import { nameArgument } from "./nameArgument.ts"
 import type { NamedArgument } from "./nameArgument.ts"
 import { Narrator } from "./Narrator.ts"
+import type { Operations } from "./Narrator.ts"
 import type { Placement } from "../graph/Placement.ts"
 import { ABORTED, COMMITTED, OPEN } from "../history/Transactions.ts"
 import type { Transactions } from "../history/Transactions.ts"
@@ -34,19 +35,18 @@ export interface ExplainedAnomaly {
    */
   readonly unit?: Unit | "examples"
   /** The transactions of the cycle, and then the other transactions that a reason mentions. */
-  readonly transactions: ReadonlyArray<{
-    readonly name: string
-    /** As the file names it. */
-    readonly process: number | string
-    readonly line: number
-    /** The events with which it began and ended; `null` for an unknown outcome. */
-    readonly call: number
-    readonly return: number | null
-    readonly outcome: "committed" | "aborted" | "unknown"
-    readonly operations: ReadonlyArray<string>
-    /** The positions in `operations` that a reason mentions. */
-    readonly cited: ReadonlyArray<number>
-  }>
+  readonly transactions: ReadonlyArray<
+    {
+      readonly name: string
+      /** As the file names it. */
+      readonly process: number | string
+      readonly line: number
+      /** The events with which it began and ended; `null` for an unknown outcome. */
+      readonly call: number
+      readonly return: number | null
+      readonly outcome: "committed" | "aborted" | "unknown"
+    } & Operations
+  >
   /** The cycle: each transaction must come before the next. Empty if a read is wrong in any order. */
   readonly steps: ReadonlyArray<{
     readonly from: string
@@ -117,7 +117,7 @@ export const explain = (
   const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim, found.commit]
   const isWhole = claims.every(isRecorded)
   const history = isWhole ? recorded : placement.history
-  const narrator = new Narrator(history, isWhole ? restated : undefined)
+  const narrator = new Narrator(history, isWhole ? restated : undefined, recorded)
   const { meaning, name, notes, ...account } = "steps" in found
     ? ofCycle(placement, found, narrator, isRecorded)
     : ofFault(placement, found, narrator)

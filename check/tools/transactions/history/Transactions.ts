@@ -1,5 +1,6 @@
 // A history of transactions: the requests and replies of each. Storage is columnar, so a million transactions are a few
 // arrays of numbers.
+import { keyText } from "../../pages/ValueLabels.ts"
 import { Texts } from "../../linearizability/history/Texts.ts"
 import type { Json } from "../../linearizability/history/Texts.ts"
 import { Column } from "./Column.ts"
@@ -191,5 +192,13 @@ export class Transactions {
   keyName(key: number): string {
     const name = this.valueOf(this.#keyValues[key]!)
     return typeof name === "string" ? name : JSON.stringify(name)
+  }
+
+  /** A key in a report, where the string "1" must differ from the number. */
+  keyText(key: number): string {
+    const name = this.valueOf(this.#keyValues[key]!)
+    return typeof name === "string" && !/^[-\d[{]|^(?:null|true|false)$/.test(name)
+      ? keyText(name)
+      : JSON.stringify(name)
   }
 }

@@ -1,9 +1,10 @@
 // A compare-and-set that answers false claims that the register held another value. No step of a transaction says that,
 // so the checker takes it for aborted. Here the claim is proved or refuted from real time alone, if possible.
+import { labelsOf } from "../../linearizability/history/reportLabels.ts"
 import { canonical } from "../../linearizability/history/Texts.ts"
 import { operationsOf } from "../explain/claims.ts"
 import type { ExplainedAnomaly } from "../explain/explain.ts"
-import { Narrator } from "../explain/Narrator.ts"
+import { LABEL_LENGTHS, Narrator } from "../explain/Narrator.ts"
 import { ABORTED, COMMITTED, INITIAL, OPEN, WRITE } from "../history/Transactions.ts"
 import type { Transactions } from "../history/Transactions.ts"
 
@@ -116,9 +117,13 @@ export const refutedMismatch = (
 const anomalyOf = (history: Transactions, cas: number, writer: number | undefined): ExplainedAnomaly => {
   const narrator = new Narrator(history)
   const start = history.starts.at(cas)
-  const key = history.keyName(history.keys.at(start))
-  const [from, to] = [start, start + 1].map((i) => history.values.at(i))
+  const key = history.keyText(history.keys.at(start))
+  const values = [start, start + 1].map((i) => history.values.at(i))
     .map((value) => (value === INITIAL ? "nil" : canonical(history.valueOf(value))))
+  const shown = labelsOf(history)
+  const text = (length: number): string =>
+    `cas ${shown.of(key, length)} [${values.map((value) => shown.of(value, length)).join(" ")}]`
+  const from = shown.of(values[0]!)
   const cause = writer === undefined
     ? `${from} is the initial value, and no write of another value can have taken effect before T1 ended`
     : `T2 wrote ${from} and ended before T1 began, and no write of another value can have come between them`
@@ -133,7 +138,9 @@ const anomalyOf = (history: Transactions, cas: number, writer: number | undefine
       call: history.calls.at(t),
       return: history.returns.at(t),
       outcome: t === cas ? "aborted" : "committed",
-      ...(t === cas ? { operations: [`cas ${key} [${from} ${to}]`], cited: [0] } : narrator.operations(t))
+      ...(t === cas
+        ? { operations: [text(Infinity)], labels: [LABEL_LENGTHS.map(text)], cited: [0] }
+        : narrator.operations(t))
     })),
     steps: [],
     isOneOfMany: false,

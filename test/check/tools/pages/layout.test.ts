@@ -6,7 +6,6 @@ import type { Box, Place } from "../../../../check/tools/pages/browser/CycleLayo
 import { circleDrawing } from "../../../../check/tools/pages/browser/CycleScene.ts"
 import { laneDepth, laneLabels } from "../../../../check/tools/pages/browser/Labels.ts"
 import type { Measure } from "../../../../check/tools/pages/browser/Labels.ts"
-import { shortenerOf } from "../../../../check/tools/pages/browser/shorten.ts"
 import type { Bar, Scene } from "../../../../check/tools/pages/browser/Scene.ts"
 import { timeTicks } from "../../../../check/tools/pages/browser/TimeAxis.ts"
 import { gutter, Viewport } from "../../../../check/tools/pages/browser/Viewport.ts"
@@ -165,17 +164,24 @@ describe.each([380, 700, 1400])("the labels of bars at %i pixels", (width) => {
   })
 })
 
-test("different texts stay different and well-formed when they are shortened", async () => {
-  const text = fc.array(fc.constantFrom("0".repeat(30), "0", "1", " ", "😀"), { maxLength: 6 }).map((parts) =>
-    parts.join("")
-  )
+test.for([390, 700, 1280])("at %i pixels, a step has a label that fits, and that no other step has", async (width) => {
+  const field = fc.constantFrom("0".repeat(30), "0", "1", " ", "😀")
+  const text = fc.array(field, { minLength: 1, maxLength: 6 }).map((parts) => parts.join(""))
+  const texts = fc.uniqueArray(text, { minLength: 4, maxLength: 30 })
   await fc.assert(
-    fc.property(fc.uniqueArray(text), fc.integer({ min: 0, max: 40 }), (texts, length) => {
-      const shorten = shortenerOf(texts)
-      const shown = texts.map((each) => shorten(each, length))
-      expect(new Set(shown).size).toBe(texts.length)
-      expect(shown.filter((each) => !each.isWellFormed())).toEqual([])
+    fc.property(texts, ([x, y, a, b, ...others]) => {
+      const more = others.map((key) => ["w", key, key])
+      const transactions = [[["r", x, null], ...more, ["w", y, a]], [["r", y, null], ["w", x, b]]]
+        .map((operations, client) => ({ client, call: 0, return: 1, operations }))
+      const sheet = sheetOf(verifyTransactions(transactions, "serializable").anomalies[0])
+      const boxes = cycleLayout(portOf(circleDrawing(sheet).scene, width), widthOf).transactions
+        .flatMap(({ steps }) => steps)
+      const labels = boxes.map((box) => box.text).filter((label) => !/^\+\d+$/.test(label))
+      expect(new Set(labels).size).toBe(labels.length)
+      expect(labels.filter((label) => !/^[rw] \S/.test(label) || !label.isWellFormed())).toEqual([])
+      expect(boxes.filter((box) => box.isJoined)).toHaveLength(4)
+      expect(boxes.filter((box) => box.x + box.width > width || box.width < widthOf(box.text))).toEqual([])
     }),
-    { numRuns: 1000 }
+    { numRuns: 200 }
   )
 })

@@ -331,7 +331,7 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
       ]
     }
     const page = await open(historyPicture(history, kv, result, { title: "two" }))
-    expect(await page.textContent("#reason")).toBe("key y is undecided: memory.")
+    expect(await page.textContent("#reason")).toBe("key y is undecided: the search reached its memory limit, which --memory sets.")
     await press(page, "Shift+N")
     expect(await page.textContent("#reason")).toBe("key x is linearizable.")
     expect(await numbers(page)).toEqual([1, 2])

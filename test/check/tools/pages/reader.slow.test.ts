@@ -4,6 +4,9 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
+import { page as pictureAsPage } from "../../../../check/tools/pages/Page.ts"
+import { checkLinearizable, counter, History } from "../../../../entries/linearizability.ts"
 import { pageOf } from "../../../../entries/protocol.ts"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findChromium, goToDrawn, openChromium } from "../../../support/Chromium.ts"
@@ -53,6 +56,8 @@ const histories = {
     { op: "cas", value: ["ירוק", "כחול"], output: true },
     { op: "get", output: "ירוק" }
   ]),
+  words: inTurn(staleRead("תל-אביב, צפון", "מחיפה 10:00 לאילת")),
+  users: inTurn([...staleRead("a", "b", "user:813"), ...staleRead("a", "b", "user:81")]),
   controls: inTurn(staleRead("a\u202eb", "c\u0085d", "k\u001b\n")),
   spaces: inTurn(staleRead("x y", "x   y")),
   keys: inTurn(["1", "2"].flatMap((n) => staleRead("a", "b", padded(n)))),
@@ -110,6 +115,11 @@ describe.skipIf(chromium === undefined)(
         writeFileSync(join(cwd, `${name}.jsonl`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
         expect(lockstep("verify", `${name}.jsonl`, "--html", `${name}.html`), name).toMatchObject({ status: 1 })
       }
+      const history = History.of(histories.counter)
+      const [key] = checkLinearizable(history, counter).keys
+      const explanation = { ...key.explanation, core: [...histories.counter.keys()], isMinimal: false }
+      const picture = historyPicture(history, counter, { keys: [{ ...key, explanation }] }, { title: "cut" })
+      writeFileSync(join(cwd, "cut.html"), pictureAsPage(picture, ""))
       const adapter = join(import.meta.dirname, "../../../../examples/adapters/typescript/main.ts")
       const command = ["--scenario", "stale-tail", "--", process.execPath, adapter, "--bug", "stale-tail"]
       expect(lockstep("drive", "--html", "drive.html", ...command)).toMatchObject({ status: 1 })
@@ -180,7 +190,7 @@ describe.skipIf(chromium === undefined)(
         await open("keys")
         expect(await page.locator("#reason").evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0)
         expect(await page.locator("#sheets b").allInnerTexts())
-          .toEqual([expect.stringMatching(/^x+…x+1y+…y+$/), expect.stringMatching(/^x+…x+2y+…y+$/)])
+          .toEqual([expect.stringMatching(/^#1 x+…y+$/), expect.stringMatching(/^#2 x+…y+$/)])
       })
 
       test("tells long names of clients apart", async () => {
@@ -192,13 +202,48 @@ describe.skipIf(chromium === undefined)(
 
       test("tells long values apart that differ in the middle", async () => {
         await open("documents")
-        expect((await texts()).join("").match(/x\dy/g)).toEqual(["x1y", "x2y", "x1y"])
+        expect((await texts()).join("").match(/#\d/g)).toEqual(["#1", "#2", "#1"])
+        expect(await page.innerText("#reason")).toMatch(/#1 has …x+1y+…, and #2 has …x+2y+…/)
+      })
+
+      test.for(["documents", "similar"])("finds the hidden middle of a value, and shows it whole: %s", async (name) => {
+        await open(name)
+        await page.fill("#search", "x2y")
+        await page.keyboard.press("Enter")
+        const box = page.locator("#details dd.long", { hasText: padded(2) })
+        expect(await box.evaluate((element) => getComputedStyle(element).overflowY)).toBe("auto")
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
       })
 
       test("tells the long steps of transactions apart", async () => {
         await open("similar")
-        const steps = (await drawn(page)).map(({ text }) => text).filter((text) => /^[rw] .*…/.test(text))
-        expect(steps.map((text) => text[0] + /x(\d)y/.exec(text)?.[1]).toSorted()).toEqual(["r1", "r2", "w1", "w2"])
+        const steps = (await drawn(page)).map(({ text }) => /^[rw] #\d/.exec(text)?.[0]).filter(Boolean)
+        expect(steps.toSorted()).toEqual(["r #1", "r #2", "w #1", "w #2"])
+      })
+
+      test("keeps the words of a Hebrew value in their order", async () => {
+        await open("words")
+        const entry = page.locator("#details .text", { hasText: "10:00" }).first()
+        expect(await entry.evaluate(areInOrder, ["(", "ל", ":", "מ", ")"])).toBe(true)
+      })
+
+      test("frames only the blocked call of a large core that is not minimal", async () => {
+        await open("cut")
+        expect((await texts()).filter((text) => /^[◆■]/.test(text))).toEqual(["■ read() -> 301"])
+      })
+
+      test("counts the illegal keys in its headline, and opens the rest of the report by keyboard", async () => {
+        await open("users")
+        expect(await page.innerText("#report p")).toContain("2 keys (2 illegal)")
+        await page.press("#report summary", "Enter")
+        expect(await page.isVisible("#report pre")).toBe(true)
+      })
+
+      test("finds the exact key first", async () => {
+        await open("users")
+        await page.fill("#search", "user:81")
+        await page.keyboard.press("Enter")
+        expect(await page.innerText("#sheets [aria-current] b")).toBe("user:81")
       })
 
       test("opens on the last calls of a large core, and zooms around the fault or the selection", async () => {

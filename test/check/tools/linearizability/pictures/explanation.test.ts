@@ -10,7 +10,7 @@ import { firstBad, operation, simulated, staleRead } from "../../../../support/f
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import type { ObjectSheet } from "../../../../../check/tools/pages/Picture.ts"
 import { explanationText } from "../../../../../check/tools/linearizability/pictures/Timeline.ts"
-import { operationWords, shortened } from "../../../../../check/tools/linearizability/pictures/Words.ts"
+import { operationWords } from "../../../../../check/tools/linearizability/pictures/Words.ts"
 
 const small = staleRead()
 const text = (options?: Parameters<typeof explanationText>[3]) => explanationText(small.history, kv, firstBad(small.result), options)
@@ -69,16 +69,15 @@ this call.`)
 
   == core (counterexample), -- context
 
-  - 1 put("aaaaaaaaaaaaaaaaaaaaaaa … aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa") by client 1 @ 1..2
+  - 1 put(#1 "aaaaaaaaaaaaaaaaaaa…aaaaaaaaaaaaaaaaaaaaaaaaa") by client 1 @ 1..2
   = 2 put("b") by client 2 @ 3..4
   = 3 put("c") by client 3 @ 5..6
-  = 4 get() -> "aaaaaaaaaaaaaaaaaaaaaaa … aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 @ 7..8
+  = 4 get() -> #1 "aaaaaaaaaaaaaaaaaaa…aaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 @ 7..8
 
 The search for a smaller core reached its limit.
-The history is linearizable until get() ->
-"aaaaaaaaaaaaaaaaaaaaaaa …
-aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" by client 4 returns; 3
-operations had returned before.`)
+The history is linearizable until get() -> #1
+"aaaaaaaaaaaaaaaaaaa…aaaaaaaaaaaaaaaaaaaaaaaaa" by client 4
+returns; 3 operations had returned before.`)
   })
 
   test("colour adds nothing that isn't there without it", () => {
@@ -98,11 +97,6 @@ describe("Words", () => {
   test.each([[0, "put(\"a\")"], [1, "put(\"z\") -> ?"], [2, "get() -> \"a\""], [4, "put(\"f\") failed"]])("of row %i: %s", (row, words) =>
     expect(operationWords(small.history, row, kv)).toBe(words))
   test("a model's own come first", () => expect(operationWords(small.history, 0, { ...kv, describe: (x) => `${x.op}!` })).toBe("put!"))
-  test("what is long is cut in the middle, and says so", () => {
-    expect(shortened("x".repeat(30), 30)).toBe("x".repeat(30))
-    expect(shortened("abcdefghi".repeat(10), 9)).toBe("abc … defghi (90 characters)")
-    expect(shortened("😀".repeat(10), 7).isWellFormed()).toBe(true)
-  })
 })
 
 test("A column for each moment; at equal times calls come before returns", () => {
