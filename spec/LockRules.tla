@@ -2,93 +2,80 @@
 (* The operations of locks with fencing tokens. Twin of src/kv/Locks.ts,    *)
 (* and of the rules for tokens in src/kv/Epochs.ts. Locks.tla and           *)
 (* Epochs.tla have the clients.                                             *)
-(* Abstract on purpose: there is one lock, its tokens are numbers and not   *)
-(* texts, and they have 4 digits where the code's have 15.                  *)
+(* Abstract on purpose: there is one lock, its values are numbers and not   *)
+(* texts, and its tokens have 4 digits where the code's have 15.            *)
 EXTENDS Map
 
 CONSTANT Lease   \* how long the lock lasts, unless it is renewed
 
-\* The key "lock" is there while somebody has the lock, and its value is the token. The key "token" has the greatest token that there
-\* ever was, and "owner" has <<token, owner>> where the lock was taken by those who ask again. The ephemeral locks of many names share
-\* the key "counter".
+\* The key "lock" exists while a client has the lock, and its value is the token. The key "token" has the latest token, unless the
+\* lock is ephemeral. The key "owner" has <<token, owner>> if the holder has asked by its name.
 
-\* No counter reaches this number. The code has 10^14, which is too large for TLC.
-tokenRange == 1000
+\* The value of a lock whose holder has no token yet. Each id is used only once.
+ticketOf(id) == -id
 
-\* After this greatest token; Nil: there was none.
-tokenAfter(greatest) == IF greatest = Nil THEN 1 ELSE greatest + 1
+isTicket(value) == value < 0
 
-\* Takes the lock if it is free (Lock.Free), and nobody has had it since the greatest token was seen (Lock.Greater). It ends (Lock.Ends).
-Take(greatest) ==
-  LET token == tokenAfter(greatest)
-  IN [op |-> "swap", from |-> <<<<"lock", Nil>>, <<"token", greatest>>>>, to |-> <<<<"lock", token>>, <<"token", token>>>>,
-      lives |-> <<<<"lock", Lease>>>>]
+\* Whether a client must hold the lock while it draws (Lock.Ticket). held is the value with which it does so already.
+needsTicket(held, greatest) == held = Nil /\ greatest = Nil
 
-\* It lasts as long again from now on, if it still is this one.
+\* Takes a free lock without a token.
+Hold(ticket) == [op |-> "swap", from |-> <<<<"lock", Nil>>>>, to |-> <<<<"lock", ticket>>>>, lives |-> <<<<"lock", Lease>>>>]
+
+\* The token for a drawn number (Lock.Drawn). A client of an earlier version counts on from greatest, and may be ahead.
+tokenFor(drawn, greatest) == Max({drawn, IF greatest = Nil THEN 1 ELSE greatest + 1})
+
+\* The key that holds a token for as long as it is valid. A lock that has the key "token" keeps using it (Lock.Ephemeral).
+fenceKey(ephemeral, greatest) == IF ephemeral /\ greatest = Nil THEN "lock" ELSE "token"
+
+\* Takes the lock if it is free or still has the client's value (Lock.Free), and no client has taken it since greatest was read
+\* (Lock.Greater). It expires (Lock.Ends).
+Take(held, greatest, token, fence) ==
+  [op |-> "swap", from |-> <<<<"lock", held>>, <<"token", greatest>>>>,
+   to |-> IF fence = "lock" THEN <<<<"lock", token>>>> ELSE <<<<"lock", token>>, <<fence, token>>>>,
+   lives |-> <<<<"lock", Lease>>>>]
+
+\* Restarts the lease, if the lock still has this token.
 Renew(token) == [op |-> "swap", from |-> <<<<"lock", token>>>>, to |-> <<>>, lives |-> <<<<"lock", Lease>>>>]
 
-\* It is free, if it still was this one (Lock.Mine).
-Release(token) == [op |-> "swap", from |-> <<<<"lock", token>>>>, to |-> <<<<"lock", Nil>>>>]
+\* Frees the lock, if it still has this token or ticket (Lock.Mine).
+Release(value) == [op |-> "swap", from |-> <<<<"lock", value>>>>, to |-> <<<<"lock", Nil>>>>]
 
-\* The number above which the counters continue in this epoch.
-counterFloor(epoch) == epoch \div 10
+ownerRecord(owner, value) == <<value, owner>>
 
-\* An ephemeral token is below the epoch, so the first ordinary token exceeds it without any record of it (Lock.Below).
-\* In a cluster without an epoch, ordinary tokens begin at 1, and this one must be negative.
-ephemeralToken(count, epoch) == IF epoch < tokenRange THEN count - tokenRange ELSE count
+\* The swap that gives the lock this token or ticket also records the owner (Lock.Owner).
+Owned(owner, value, swap) ==
+  [swap EXCEPT !.to = Append(@, <<"owner", ownerRecord(owner, value)>>), !.lives = Append(@, <<"owner", swap.lives[1][2]>>)]
 
-isEphemeral(token) == token < 0 \/ (10 * token > tokenRange /\ token < tokenRange)
+\* Whether the lock's value is a token that its fence accepts. Otherwise its owner needs a new one.
+isValid(held, ephemeral, greatest) == ~ isTicket(held) /\ (fenceKey(ephemeral, greatest) = "lock" \/ greatest = held)
 
-\* The value of the counter that has issued this token.
-countOf(token) == IF token < 0 THEN token + tokenRange ELSE token
-
-\* Takes the lock with a token from the counter, unless Take has ever issued a token for it (Lock.Ephemeral).
-TakeEphemeral(count, token) ==
-  [op |-> "swap", from |-> <<<<"lock", Nil>>, <<"token", Nil>>, <<"counter", count>>>>,
-   to |-> <<<<"lock", token>>, <<"counter", countOf(token)>>>>, lives |-> <<<<"lock", Lease>>>>]
-
-\* Takes an ephemeral lock without a token yet. The ticket is a number that is no token.
-Reserve(ticket) ==
-  [op |-> "swap", from |-> <<<<"lock", Nil>>, <<"token", Nil>>>>, to |-> <<<<"lock", ticket>>>>, lives |-> <<<<"lock", Lease>>>>]
-
-\* Replaces the ticket by a token that was drawn after Reserve, if the reservation still holds (Lock.Reserved).
-Confirm(ticket, token) ==
-  [op |-> "swap", from |-> <<<<"lock", ticket>>>>, to |-> <<<<"lock", token>>>>, lives |-> <<<<"lock", Lease>>>>]
-
-\* The swap that takes the lock with this token also records the owner (Lock.Owner).
-Owned(owner, token, swap) ==
-  [swap EXCEPT !.to = Append(@, <<"owner", <<token, owner>>>>), !.lives = Append(@, <<"owner", Lease>>)]
-
-TakeFor(owner, greatest) == Owned(owner, tokenAfter(greatest), Take(greatest))
-
-\* It lasts as long again from now on, if it is this owner's already: who asks again has it by the same token.
-Keep(owner, greatest) ==
-  [op |-> "swap", from |-> <<<<"lock", greatest>>, <<"owner", <<greatest, owner>>>>>>, to |-> <<>>,
+\* Restarts the lease, if this owner still holds the lock: a retry gets the same token.
+Keep(owner, held) ==
+  [op |-> "swap", from |-> <<<<"lock", held>>, <<"owner", ownerRecord(owner, held)>>>>, to |-> <<>>,
    lives |-> <<<<"lock", Lease>>, <<"owner", Lease>>>>]
 
-\* The key that holds a token for as long as the token is valid.
-fenceKey(token) == IF isEphemeral(token) THEN "lock" ELSE "token"
-
-\* The swap, unless somebody has taken the lock since (Lock.Fence).
-Guarded(token, swap) == [swap EXCEPT !.from = <<<<fenceKey(token), token>>>> \o @]
+\* The swap, unless a later token was issued (Lock.Fence).
+Guarded(fence, token, swap) == [swap EXCEPT !.from = <<<<fence, token>>>> \o @]
 
 (* Tokens in an epoch. *)
 
-\* The token that the next token follows: the greatest token, or the epoch (Epoch.Tokens).
-tokenFloor(greatest, epoch) == IF epoch > (IF greatest = Nil THEN 0 ELSE greatest) THEN epoch ELSE greatest
+\* The least number with as many digits as an epoch. The code has 10^14, which is too large for TLC.
+tokenRange == 1000
 
-\* Whether a token was computed in this epoch (Epoch.Checked).
-isCurrent(token, epoch) == token > epoch
+tokenBase == 3 * tokenRange
 
-\* Take, with a token above the epoch.
-TakeAbove(greatest, epoch) == [Take(tokenFloor(greatest, epoch)) EXCEPT !.from = Take(greatest).from]
+\* The number that a client has drawn by opening this session (Epoch.Tokens).
+drawnFrom(session) == tokenBase + session
 
-\* The attempts of an owner to acquire the lock, in order, each with the token that it gives. An owner that has held the lock since
-\* before a restore gets a new token (Epoch.Reissue).
-Claims(owner, greatest, epoch) ==
-  LET floor == tokenFloor(greatest, epoch)
-      takeIf(swap) == [swap |-> [TakeFor(owner, floor) EXCEPT !.from = swap.from], token |-> tokenAfter(floor)]
-      take == takeIf(Take(greatest))
-      keep == [swap |-> Keep(owner, greatest), token |-> greatest]
-  IN IF greatest = Nil THEN <<take>> ELSE <<IF isCurrent(keep.token, epoch) THEN keep ELSE takeIf(keep.swap), take>>
+\* The session id behind a token. A stored token of an earlier version has no base, and an ephemeral one has a digit fewer.
+sourceOf(token) == IF token > tokenBase THEN token - tokenBase ELSE IF token < tokenRange THEN 10 * token ELSE token
+
+\* Whether a token was drawn in this epoch (Epoch.Checked, Epoch.Reissue).
+isCurrent(token, epoch) == epoch = 0 \/ sourceOf(token) > epoch
+
+\* Whether no lock can have stored this number before the session was opened (Epoch.Foreign).
+isForeign(greatest, session) ==
+  /\ greatest # Nil
+  /\ IF greatest < tokenRange THEN session > tokenRange ELSE sourceOf(greatest) > session + tokenRange \div 10000
 =============================================================================

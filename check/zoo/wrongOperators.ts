@@ -29,8 +29,8 @@ export const wrongOperators: ReadonlyArray<WrongOperator> = [
   },
   {
     id: "WO3",
-    title: "in the specification, every positive ephemeral token is 7",
-    edit: { file: "spec/LockRules.tla", from: "tokenRange ELSE count", to: "tokenRange ELSE 7" },
+    title: "in the specification, every ticket is the same",
+    edit: { file: "spec/LockRules.tla", from: "ticketOf(id) == -id", to: "ticketOf(id) == -1" },
     model: "locks-ephemeral"
   },
   {

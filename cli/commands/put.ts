@@ -31,5 +31,5 @@ export const put = Command.make("put", { key, value, ttl, lock, token, ...flags 
     return badInput(`--ttl ${ttl.value}: ${ttl.value > 0 ? "too long" : "expected more than 0"}`)
   }
   const guard = Option.getOrUndefined(Option.all({ lock, token }))
-  return askAndTell(putOf(key, value, guard, Option.isSome(ttl) ? 1000 * ttl.value : undefined), given)
+  return askAndTell(putOf(key, value, guard !== undefined, Option.isSome(ttl) ? 1000 * ttl.value : undefined), { ...given, guard })
 })

@@ -7,11 +7,11 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { isUtf8 } from "node:buffer"
 import { existsSync } from "node:fs"
-import { Guarded, isEphemeral } from "../../src/kv/Locks.ts"
+import { fenceKey, Guarded, tokenKey } from "../../src/kv/Locks.ts"
 import type { KeyOperation, Response, Swap } from "../../src/kv/Map.ts"
 import { addressOf } from "../../src/wire/Address.ts"
 import { makeClerk } from "../../src/client/Clerk.ts"
-import type { ClerkError } from "../../src/client/Clerk.ts"
+import type { Clerk, ClerkError } from "../../src/client/Clerk.ts"
 import { layer, layerBytes } from "../../src/client/RemoteServers.ts"
 import type { RemoteOptions } from "../../src/client/RemoteServers.ts"
 import type { ReadMode } from "../../src/client/ReadMode.ts"
@@ -31,6 +31,8 @@ export interface AskingFlags {
   readonly read?: ReadMode | undefined
   /** Whether `get` omits the newline after the value. */
   readonly raw?: boolean | undefined
+  /** A swap is refused unless this token of the lock is still valid. */
+  readonly guard?: { readonly lock: string; readonly token: number } | undefined
 }
 
 export const defaultTimeout = 10
@@ -66,9 +68,7 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
 
 /** What a "no" means; `undefined`: it isn't one. */
 const no = (operation: KeyOperation | Swap, response: Response): string | undefined => {
-  const isUnderEphemeralLock = operation.op === "swap" && isEphemeral(Number(operation.from[0]?.[1]))
-  if (isUnderEphemeralLock && response !== true) return "refused: the lock is no longer held with this token"
-  if (operation.op === "swap") return response === true ? undefined : "refused: another client has taken the lock"
+  if (operation.op === "swap") return response === true ? undefined : "refused: the lock is no longer held with this token"
   const { key } = operation
   switch (operation.op) {
     case "get":
@@ -100,16 +100,23 @@ export const print = (output: Buffer): void => {
   }).write(output)
 }
 
+/** The operation with its guard. A token does not show its kind, but only an ephemeral lock has no `tokenKey`. */
+const guarded = (clerk: Clerk, operation: KeyOperation | Swap, { guard }: AskingFlags): Effect.Effect<KeyOperation | Swap, ClerkError> =>
+  guard === undefined || operation.op !== "swap"
+    ? Effect.succeed(operation)
+    : Effect.map(clerk.get(tokenKey(guard.lock)), (greatest) => Guarded(fenceKey(guard.lock, true, greatest), guard.token, operation))
+
 /** Puts the operation to the cluster, once. */
 export const ask = Effect.fnUntraced(function*(operation: KeyOperation | Swap, flags: AskingFlags): Effect.fn.Return<Told> {
   if (!(flags.timeout > 0)) return bad(`--timeout ${flags.timeout}: expected more than 0`)
   const options = yield* whom(flags)
   if ("message" in options) return options
+  let sent = operation
   const result = yield* makeClerk({ patience: flags.timeout * 1000 }).pipe(
     Effect.flatMap((clerk): Effect.Effect<Response, ClerkError> =>
       operation.op === "get"
         ? clerk.get(Buffer.from(operation.key).toString("latin1"), { read: flags.read })
-        : clerk.execute(operation)),
+        : Effect.flatMap(guarded(clerk, operation, flags), (whole) => clerk.execute(sent = whole))),
     Effect.provide(operation.op === "get" ? layerBytes(options) : layer(options)),
     Effect.result
   )
@@ -119,18 +126,10 @@ export const ask = Effect.fnUntraced(function*(operation: KeyOperation | Swap, f
   }
   const response = result.success
   const refused = no(operation, response)
-  const output = outputOf(operation, response, flags)
+  const output = outputOf(sent, response, flags)
   return { output, ending: refused === undefined ? undefined : "violated", message: refused ?? "" }
 })
 
-/** The put. With a guard, it is refused if another client has taken the lock since it had this token. */
-export const putOf = (
-  key: string,
-  value: string,
-  guard: { readonly lock: string; readonly token: number } | undefined,
-  ttlMs: number | undefined
-): KeyOperation | Swap => {
-  const swap: Swap | undefined = ttlMs === undefined ? undefined : putWithTtl(key, value, ttlMs)
-  if (guard === undefined) return swap ?? { op: "put", key, value }
-  return Guarded(guard.lock, guard.token, swap ?? { op: "swap", from: [], to: [[key, value]] })
-}
+/** The put. Only a swap can have a guard, or a TTL. */
+export const putOf = (key: string, value: string, isGuarded: boolean, ttlMs: number | undefined): KeyOperation | Swap =>
+  ttlMs !== undefined ? putWithTtl(key, value, ttlMs) : isGuarded ? { op: "swap", from: [], to: [[key, value]] } : { op: "put", key, value }

@@ -5,6 +5,7 @@ import * as Flag from "effect/cli/Flag"
 import type { ReadMode } from "../../src/client/ReadMode.ts"
 import type { KeyOperation, Swap } from "../../src/kv/Map.ts"
 import { ask, defaultTimeout, print } from "./asking.ts"
+import type { AskingFlags } from "./asking.ts"
 import { Ending } from "./Ending.ts"
 import { defaultClusterFile } from "./localCluster.ts"
 import { json } from "./results.ts"
@@ -34,6 +35,7 @@ interface Given {
   readonly json: boolean
   readonly read?: Option.Option<ReadMode>
   readonly raw?: boolean
+  readonly guard?: AskingFlags["guard"]
 }
 
 /** Asks, writes the answer and ends. */

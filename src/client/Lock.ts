@@ -10,43 +10,38 @@ import * as Clock from "effect/Clock"
 import * as Data from "effect/Data"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
-import { Buffer } from "node:buffer"
-import { epochFrom, epochKey, isCurrent, TakeAbove, tokenFloor } from "../kv/Epochs.ts"
+import { drawnFrom, epochFrom, epochKey, isCurrent, isForeign } from "../kv/Epochs.ts"
 import { maxDurationMs } from "../kv/Limits.ts"
 import {
-  Confirm,
-  counterFloor,
-  counterKey,
-  countOf,
-  Draw,
-  ephemeralToken,
   fenceKey,
   Guarded,
-  isCount,
-  isEphemeral,
+  Hold,
   isToken,
+  needsTicket,
   Release,
   Renew,
-  Reserve,
   Take,
-  TakeEphemeral,
-  tokenAfter,
+  ticketOf,
+  ticketTtl,
+  tokenFor,
   tokenKey
 } from "../kv/Locks.ts"
-import type { Said, Swap } from "../kv/Map.ts"
+import type { Said } from "../kv/Map.ts"
 import { startTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
-/** Another client has acquired the lock since, or an ephemeral lock has ended. The write had no effect, and never will. */
+/**
+ * The token is no longer valid: another client has acquired the lock, its key was deleted, or an ephemeral lock has ended.
+ * The write had no effect, and never will.
+ */
 export class LockLost extends Data.TaggedError("LockLost")<{ readonly lock: string; readonly token: number }> {
-  override readonly message = isEphemeral(this.token)
-    ? `not done: the lock ${this.lock} is no longer held with token ${this.token}`
-    : `not done: another client has taken the lock ${this.lock} since token ${this.token}`
+  override readonly message = `not done: the lock ${this.lock} is no longer held with token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
 
   /** The lock's `name` becomes the field `lock`, because an error's `name` is that of its class. */
@@ -65,7 +60,7 @@ export interface LockOptions {
   readonly patience?: number | undefined
   /**
    * Whether the lock leaves no key behind. Its token is then valid only while the lock is held. The option has no
-   * effect on a name that was ever locked without it.
+   * effect while the key `NAME:token` of an ordinary lock exists.
    */
   readonly ephemeral?: boolean | undefined
 }
@@ -92,12 +87,15 @@ const maxPollIntervalMs = 250
 /** The fraction of the lease after which the lock is renewed. One renewal can therefore fail. */
 const renewalFraction = 1 / 3
 
-/** A random number of 16 digits, which is no token. */
-const newTicket = Random.nextIntBetween(10 ** 15, Number.MAX_SAFE_INTEGER)
+export const newTicket: Effect.Effect<string> = Effect.map(Random.nextIntBetween(1, Number.MAX_SAFE_INTEGER), ticketOf)
+
+/** Why a lock is refused whose `tokenKey` has a user's value. */
+export const noTokenText = (name: string): string => `${tokenKey(name)} has a value that is no token`
 
 /** A token, and the time until which the lock is certain to be held with it. */
 interface Acquired {
   readonly token: number
+  readonly fence: string
   readonly until: number
 }
 
@@ -116,70 +114,47 @@ export const lockWithExtraTtl = Effect.fnUntraced(function*(
   const deadline = now(clock) + timeoutMs
   const lost = Deferred.makeUnsafe<void>()
 
-  const currentEpoch = Effect.map(clerk.get(epochKey(name)), epochFrom)
+  const release = (value: number | string): Effect.Effect<void> =>
+    Effect.ignore(clerk.execute(Release(name, value), lease))
 
-  const release = (value: number): Effect.Effect<void> => Effect.ignore(clerk.execute(Release(name, value), lease))
+  const unavailable = (reason: string): Unavailable =>
+    new Unavailable({ operation: { op: "get", key: tokenKey(name) }, reason })
 
-  /**
-   * Executes a swap that acquires the lock with this token. A caller that is interrupted meanwhile releases the lock if
-   * possible. `isOfEpoch` is checked afterwards, because the cluster may have been restored since the token was computed.
-   */
-  const acquireBy = Effect.fnUntraced(function*(swap: Swap, token: number, isOfEpoch: (epoch: number) => boolean) {
-    const acquired: Acquired = { token, until: now(clock) + lease }
-    const done = yield* Effect.acquireRelease(clerk.execute(swap), (isTaken) => isTaken ? release(token) : Effect.void)
-    if (done !== true) return undefined
-    return isOfEpoch(yield* currentEpoch) ? acquired : yield* Effect.as(release(token), undefined)
+  /** Draws a token, and acquires the lock with it. A caller that is interrupted meanwhile releases the lock if possible. */
+  const take = Effect.fnUntraced(function*(held: string | null, greatest: string | null) {
+    const session = yield* clerk.draw(epochKey(name))
+    if (isForeign(greatest, session)) return yield* unavailable(noTokenText(name))
+    const [token, fence] = [tokenFor(drawnFrom(session), greatest), fenceKey(name, ephemeral, greatest)]
+    const acquired: Acquired = { token, fence, until: now(clock) + lease }
+    const taking = clerk.execute(Take(name, held, greatest, token, fence, ttl))
+    if (!(yield* Effect.acquireRelease(taking, (isTaken) => isTaken ? release(token) : Effect.void))) return undefined
+    // The cluster may have been restored since the draw.
+    const epoch = epochFrom(yield* clerk.get(epochKey(name)))
+    return isCurrent(token, epoch) ? acquired : yield* Effect.as(release(token), undefined)
   })
 
-  const unavailable = (greatest: string | null, reason: string): Unavailable =>
-    new Unavailable({ operation: Take(name, greatest, lease), reason })
-
-  const greatestIn = (key: string, isValid: typeof isToken): Effect.Effect<string | null, ClerkError> =>
-    Effect.filterOrFail(clerk.get(key), isValid, () => unavailable(null, `${key} has a value that is no token`))
-
-  const tryOrdinary = Effect.fnUntraced(function*(greatest: string | null) {
-    const epoch = yield* currentEpoch
-    const token = tokenAfter(tokenFloor(greatest, epoch))
-    return yield* acquireBy(TakeAbove(name, greatest, epoch, ttl), token, (later) => isCurrent(token, later))
-  })
-
-  const tryEphemeral = Effect.gen(function*() {
-    const counter = counterKey(Buffer.from(name).toString("latin1"))
-    const [count, epoch] = [yield* greatestIn(counter, isCount), yield* currentEpoch]
-    const acquireWith = (token: number, swap: Swap): ReturnType<typeof acquireBy> =>
-      acquireBy(swap, token, (later) => isCurrent(countOf(token), counterFloor(later)))
-    const next = ephemeralToken(tokenAfter(tokenFloor(count, counterFloor(epoch))), epoch)
-    const atOnce = yield* acquireWith(next, TakeEphemeral(name, count, next, ttl, counter))
-    if (atOnce !== undefined || (yield* clerk.get(name)) !== null) return atOnce
-    // The lock is still free, so another name has used the counter. The following steps cannot conflict with that name.
-    const ticket = yield* newTicket
-    let confirmed: Acquired | undefined
-    return yield* Effect.acquireUseRelease(
-      clerk.execute(Reserve(name, ticket, lease)),
-      Effect.fnUntraced(function*(isReserved) {
-        const drawn = isReserved ? yield* clerk.execute(Draw(counter)) : null
-        if (typeof drawn !== "string" || !isCount(drawn)) return undefined
-        const token = ephemeralToken(Number(drawn), epoch)
-        return confirmed = yield* acquireWith(token, Confirm(name, ticket, token, ttl))
-      }),
-      (isReserved) => isReserved && confirmed === undefined ? release(ticket) : Effect.void
-    )
-  })
+  const takeWithTicket = Effect.flatMap(newTicket, (ticket) =>
+    Effect.acquireUseRelease(
+      clerk.execute(Hold(name, ticket, ticketTtl(lease))),
+      (isHeld) => isHeld ? take(ticket, null) : Effect.undefined,
+      (isHeld, exit) => isHeld && (Exit.isFailure(exit) || exit.value === undefined) ? release(ticket) : Effect.void
+    ))
 
   const acquire = Effect.gen(function*() {
     while (true) {
-      const greatest = yield* greatestIn(tokenKey(name), isToken)
+      const greatest = yield* clerk.get(tokenKey(name))
+      if (!isToken(greatest)) return yield* unavailable(noTokenText(name))
       if ((yield* clerk.get(name)) === null) {
-        const found = yield* ephemeral && greatest === null ? tryEphemeral : tryOrdinary(greatest)
+        const found = yield* needsTicket(null, greatest) ? takeWithTicket : take(null, greatest)
         if (found !== undefined) return found
       }
-      if (now(clock) >= deadline) return yield* unavailable(greatest, `another client holds the lock ${name}`)
+      if (now(clock) >= deadline) return yield* unavailable(`another client holds the lock ${name}`)
       yield* Effect.sleep(
         Math.min(Math.max(1, deadline - now(clock)), maxPollIntervalMs * (1 + (yield* Random.next)) / 2)
       )
     }
   })
-  const { token, until } = yield* acquire
+  const { fence, token, until } = yield* acquire
   // The holder must know of a slow acquisition before it begins its work.
   if (now(clock) >= until) yield* Deferred.succeed(lost, undefined)
 
@@ -200,9 +175,9 @@ export const lockWithExtraTtl = Effect.fnUntraced(function*(
   yield* startTask(Effect.andThen(keepAlive, Deferred.succeed(lost, undefined)), "renewal of a lock")
 
   const swap: Lock["swap"] = Effect.fnUntraced(function*(from, to) {
-    const done = yield* clerk.execute(Guarded(name, token, { op: "swap", from: [...from], to: [...to] }))
+    const done = yield* clerk.execute(Guarded(fence, token, { op: "swap", from: [...from], to: [...to] }))
     // Tokens only grow, so a token that is still valid was also valid during the swap.
-    if (done === false && (yield* clerk.get(fenceKey(name, token))) !== `${token}`)
+    if (done === false && (yield* clerk.get(fence)) !== `${token}`)
       return yield* new LockLost({ name, token })
     return done as boolean
   })

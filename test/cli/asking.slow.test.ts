@@ -40,7 +40,7 @@ describe("lockstep get, put, append, cas, delete", () => {
     ["get none", 1, "", "none is absent\n"],
     ["put none new", 0, "", ""],
     ["put none new --lock l --token 7", 0, "", ""],
-    ["put none new --lock l --token 6", 1, "", "refused: another client has taken the lock\n"],
+    ["put none new --lock l --token 6", 1, "", "refused: the lock is no longer held with this token\n"],
     ["put none new --lock l", 2, "", "put: --lock and --token go together\n"],
     ["put none new --ttl 0", 2, "", "--ttl 0: expected more than 0\n"],
     ["append there er", 0, "", ""],

@@ -14,8 +14,13 @@ test("each rule of the specification is a served function, and the model has all
   const rules = namesOf([read("spec/EpochRules.tla"), read("spec/ShardEpochs.tla"), ofTokens].flatMap(operators))
   const files = ["src/kv/Epochs.ts", "src/shards/Epochs.ts", "src/shards/Machine.ts"]
   const served = namesOf(files.flatMap((file) => functions(read(file))))
-  // The first is a value, and the second has a type parameter with a bound.
-  expect(rules.filter((name) => !served.includes(name))).toEqual(["numbersPerMs", "keepingEpoch"])
+  // `keepingEpoch` has a type parameter with a bound, and the others are values.
+  expect(rules.filter((name) => !served.includes(name))).toEqual([
+    "numbersPerMs",
+    "keepingEpoch",
+    "tokenRange",
+    "tokenBase"
+  ])
   expect(model!.filter((name) => name.endsWith("Action"))).toEqual(namesOf([...clientActions, restoreAction(1)]))
-  expect(claims).toEqual(namesOf(properties))
+  expect(claims).toEqual(namesOf(properties(false)))
 })

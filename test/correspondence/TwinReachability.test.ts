@@ -15,12 +15,8 @@ const models = "cli/commands/equal.ts#equal"
 const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>> = {
   // The client library.
   "entries/client.ts#*": [
-    "src/kv/Epochs.ts#TakeAbove",
-    "src/kv/Locks.ts#isMine",
     "src/kv/Locks.ts#Renew",
     "src/kv/Locks.ts#Release",
-    ...["isEphemeral", "Reserve", "Draw", "Confirm"].map((name) => `src/kv/Locks.ts#${name}`),
-    "src/kv/Locks.ts#fenceKey",
     "src/kv/Locks.ts#Guarded",
     "src/shards/shardOf.ts#bytesOf",
     "src/shards/shardOf.ts#shardOf"

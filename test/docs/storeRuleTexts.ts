@@ -171,8 +171,12 @@ export const topics: ReadonlyArray<Topic> = [
       "A lock is a key that expires. Its value is the holder's [fencing token](10-locks.md#fencing-tokens), a number that grows with each acquisition.",
     rules: {
       "Lock.Free": "A client acquires a lock only if the lock's key is absent.",
+      "Lock.Drawn":
+        "A token is drawn from a counter that no command can write. It therefore grows even if the lock's keys are deleted.",
       "Lock.Greater":
-        "A new token is greater than all earlier tokens of that lock. The client reads the greatest token, and its acquisition fails if another client has taken the next one meanwhile.",
+        "The client reads the latest token before it draws. Its acquisition fails if another client has stored a new one meanwhile.",
+      "Lock.Ticket":
+        "An absent token key cannot show that no other holder has come between. So the client then holds the lock with a ticket while it draws.",
       "Lock.Ends": "A lock expires unless its holder renews it, so a crashed holder blocks nobody forever.",
       "Lock.Mine":
         "A release works only while the lock still has the client's token. A former holder therefore cannot release its successor's lock.",
@@ -181,11 +185,7 @@ export const topics: ReadonlyArray<Topic> = [
       "Lock.Owner":
         "An acquisition can record the name of its owner. A Redis client that retries then finds that the lock is its own, and gets the same token.",
       "Lock.Ephemeral":
-        "An [ephemeral lock](../run/locks.md#ephemeral-locks) draws its token from a shared counter, and so leaves no key of its own behind. A name that was ever an ordinary lock stays one.",
-      "Lock.Below":
-        "Ephemeral tokens are below the epoch, and ordinary ones above it. Tokens therefore still grow when an ephemeral lock becomes an ordinary one.",
-      "Lock.Reserved":
-        "If other names have used the counter meanwhile, the client first reserves the lock, and then lets the store advance the counter. The new value becomes its token only if the reservation has not expired, so no other holder can have come between."
+        "An [ephemeral lock](../run/locks.md#ephemeral-locks) is its own fence, and so leaves no key behind. A name that has a token key stays an ordinary lock."
     }
   },
   {
@@ -198,9 +198,10 @@ export const topics: ReadonlyArray<Topic> = [
       "Epoch.Sessions": "A session's id is its entry's index plus an offset, which lifts the id above the epoch.",
       "Epoch.Shards": "A shard numbers its sessions with its own counter. A restore raises that counter to the epoch.",
       "Epoch.Travels": "A migrating shard takes its epoch to the next group.",
-      "Epoch.Tokens": "A lock's next token is above both its greatest token and the epoch.",
+      "Epoch.Tokens": "A client draws a token by opening a session, so tokens continue above the epoch too.",
+      "Epoch.Foreign": "A number in the token key that no lock can have stored is the user's, and the lock is refused.",
       "Epoch.Checked":
-        "A client checks its new token against the epoch. A token that is not above the epoch dates from before a restore, and may have been issued twice.",
+        "A client checks its new token against the epoch. A token from before a restore may have been issued twice, so the client drops it.",
       "Epoch.Reissue":
         "An owner that has held a lock since before a restore gets a new token when it asks for the lock again."
     }

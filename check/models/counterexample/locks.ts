@@ -4,7 +4,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 import { keys } from "../kv/Locks.ts"
 import type { Bounds, Holder, LocksWorld } from "../kv/Locks.ts"
-import { listed, valueText } from "../scenarios/steps/words.ts"
+import { listed } from "../scenarios/steps/words.ts"
 import type { EpochsWorld } from "../shards/Epochs.ts"
 import { expiryOf } from "./contents.ts"
 import type { Explainer, Sentences } from "./Explainer.ts"
@@ -13,11 +13,11 @@ const lock = keys["lock"]!
 
 const stored = ({ kv }: LocksWorld, name: string): string | null => valueOf(kv.data, keys[name]!)
 
-const holderText = (c: string, { reserved: [ticket, drawn], seen, token, value }: Holder): string => {
+const holderText = (c: string, { drawn, held, seen, token, value }: Holder): string => {
   const facts = [
-    ...seen.map((count) => `has read ${count ?? 0} as the latest count of tokens`),
-    ...ticket === undefined ? [] : [`has the reservation ${ticket}`],
-    ...drawn === undefined ? [] : [`has drawn token ${drawn}`],
+    ...seen.map((greatest) => `has read ${greatest ?? "none"} as the latest token`),
+    ...held === null ? [] : [`holds the lock with the value ${held}`],
+    ...drawn === 0 ? [] : [`has drawn ${drawn}`],
     ...token === 0 ? [] : [`believes that it holds the lock with token ${token}`],
     ...value.map((read) => `has read the guarded value ${read ?? 0}`)
   ]
@@ -36,7 +36,6 @@ const lockState = (world: LocksWorld): Sentences => {
     fact("lock", "The lock is taken, with the value") || "The lock is free",
     fact("token", "The lock's latest token is"),
     fact("owner", "The lock's token and owner are"),
-    fact("counter", "The shared counter is"),
     `The guarded value is ${stored(world, "guarded") ?? 0}, and the number of accepted writes is ${world.writes}`,
     ...Object.entries(world.clients).map(([c, holder]) => holderText(c, holder))
   ]
@@ -59,16 +58,13 @@ export const locksExplainer = ({ lease }: Bounds): Explainer<LocksWorld> => ({
         stored(after, name) !== null && Table.get(after.kv.ends ?? Table.empty, keys[name]!) === undefined
         && `The key ${
           keys[name]!.replace("\0", "\\0")
-        } never expires, although the latest token, ${after.latest}, is ephemeral`
+        } never expires, although the lock was acquired as an ephemeral one`
       ),
     NoUpdateIsLost: ({ after }) => [
       `${after.writes} writes have each added 1 to the guarded value, but it is ${stored(after, "guarded") ?? 0}`
     ],
     TokensGrow: ({ after, before, of }) => [
-      before.latest !== 0 && after.latest < before.latest
-        ? `${of} acquires the lock with token ${after.latest}, although an earlier holder had token ${before.latest}`
-        : `The lock's latest token changes from ${valueText(stored(before, "token"))} to `
-          + `${valueText(stored(after, "token"))}, which is not its successor`
+      `${of} acquires the lock with token ${after.latest}, although an earlier holder had token ${before.latest}`
     ],
     KeptUntilItsTime: ({ after, before }) => [
       `At time ${after.kv.time}, token ${
@@ -94,10 +90,13 @@ export const locksExplainer = ({ lease }: Bounds): Explainer<LocksWorld> => ({
 const kinds = [["session", "session id"], ["token", "token"]] as const
 
 export const epochsExplainer: Explainer<EpochsWorld> = {
-  state: ({ backups, issued, seen, state: { epoch, keys: { greatest, lock: token }, offset }, taken }) => [
+  state: ({ backups, drawn, issued, seen, state: { epoch, keys: { greatest, lock: token }, offset }, taken }) => [
     `The cluster is in epoch ${epoch}, and adds ${offset} to its session ids`,
-    `The lock is ${token === 0 ? "free" : `taken with token ${token}`}, and its latest token is ${greatest}`,
-    seen.length === 2 && `The client has read the latest token ${seen[0]} and epoch ${seen[1]}`,
+    `The lock is ${
+      token === 0 ? "free" : token < 0 ? "held with a ticket" : `taken with token ${token}`
+    }, and its latest token is ${greatest}`,
+    seen.length > 0 && `The client has read the latest token ${seen[0]}`,
+    drawn > 0 && `The client has drawn ${drawn}`,
     taken > 0 && `The client has acquired token ${taken}, and has yet to check the epoch`,
     ...backups.map((backup, n) =>
       `Backup ${n + 1} has epoch ${backup.epoch} and the latest token ${backup.keys.greatest}`
@@ -105,6 +104,7 @@ export const epochsExplainer: Explainer<EpochsWorld> = {
     ...kinds.flatMap(([kind, name]) => issued[kind].map((n) => `A client has received ${name} ${n}`))
   ],
   faults: {
+    NoTokenIsForeign: ({ after }) => [`The lock takes its own token ${after.state.keys.greatest} for a user's value`],
     NeverAgain: ({ action, after, before }) => {
       const token = action === "Check" ? before.taken : after.state.keys.lock
       const repeated = action === "Open" ? `one of the session ids ${listed(before.issued.session)}` : `token ${token}`

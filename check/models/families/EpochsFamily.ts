@@ -37,7 +37,7 @@ export const epochs: Family<EpochsSpec, EpochsWorld> = {
       ...clientActions.map((action) => moveOf(spec, action, "c")),
       ...Array.from({ length: spec.left.backups }, (_, n) => moveOf(spec, restoreAction(n + 1), n + 1))
     ],
-    properties,
+    properties: properties(spec.sharded),
     sometimes,
     module: (outline) =>
       tlcModule(spec, outline, {

@@ -1,9 +1,9 @@
 /** The models of spec/Locks.tla: expiring locks. */
 import { withEnds } from "../../../src/kv/expiringKeys.ts"
-import { tokenRange } from "../../../src/kv/Locks.ts"
+import { ticketOf } from "../../../src/kv/Locks.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
-import { actionsOf, InitWorld, keys, properties, sometimes, specifiedRange, timeActions } from "../kv/Locks.ts"
+import { actionsOf, InitHolder, InitWorld, keys, properties, sometimes, timeActions, userActions } from "../kv/Locks.ts"
 import type { Holder, LocksWorld } from "../kv/Locks.ts"
 import { toTla } from "../table/Encode.ts"
 import { stringSet } from "../table/Module.ts"
@@ -18,44 +18,48 @@ const movesOf = (spec: LocksSpec): ReadonlyArray<Move<LocksWorld>> => [
   ),
   ...spec.pause.flatMap((by) =>
     timeActions.map((a): Move<LocksWorld> => ({ ...a, by, next: (w) => atMostOne(a.outcome(spec, w, by)) }))
-  )
+  ),
+  ...userActions.map((a): Move<LocksWorld> => ({
+    ...a,
+    by: "user",
+    next: (w) => atMostOne(a.outcome(spec, w, "user"))
+  }))
 ]
 
-/**
- * A number of the specification at the code's scale. A token or a count keeps its distance from the number at which its
- * kind begins. Other numbers, such as tickets, stay as they are.
- */
-const rescaled = <A>(value: A): A | number => {
-  if (typeof value !== "number") return value
-  const origins = [-1, 2 / 10, 2]
-  const origin = origins.find((factor) => value >= factor * specifiedRange && value < factor * specifiedRange + 100)
-  return value + (origin ?? 0) * (tokenRange - specifiedRange)
-}
-
 /** A value is a text in the code. In the specification it is a number, or a tuple for the owner's key. */
-const textOf = (value: unknown): string | null => value === null ? null : [value].flat().map(rescaled).join(" ")
+const textOf = (value: unknown): string | null =>
+  value === null
+    ? null
+    : [value].flat().map((part) => typeof part === "number" && part < 0 ? ticketOf(-part) : part).join(" ")
 
 /** The entries of a table of the specification, under the code's keys. */
 const entriesOf = <A>(table: Table.Table<string, A>): ReadonlyArray<readonly [string, A]> =>
   Table.entries(table).map(([key, value]) => [keys[key]!, value])
 
-const holderOf = ({ reserved, seen, token, value }: Holder): Holder =>
+const holderOf = ({ fence, held, seen, value, ...numbers }: Holder): Holder =>
   ({
+    ...numbers,
     seen: seen.map(textOf),
-    reserved: reserved.map(rescaled),
-    token: rescaled(token),
+    held: textOf(held),
+    fence: keys[fence],
     value: value.map(textOf)
   }) as unknown as Holder
 
 const decode = (variables: Variables): LocksWorld => {
-  const { clients, kv, latest, writes } = fieldsOf<LocksWorld>(variables, ["kv", "clients", "writes", "latest"])
+  const { clients, kv, ...counts } = fieldsOf<LocksWorld>(variables, [
+    "kv",
+    "draws",
+    "tickets",
+    "clients",
+    "writes",
+    "latest"
+  ])
   const data = Table.tableOf(entriesOf(kv.data).map(([key, value]) => [key, textOf(value)!]))
   const ends = Table.tableOf(entriesOf<number>(kv.ends ?? Table.empty), (end) => end)
   return {
     kv: withEnds({ time: kv.time, data, sessions: Table.empty }, ends),
     clients: Object.fromEntries(Object.entries(clients).map(([c, holder]) => [c, holderOf(holder)])),
-    writes,
-    latest: rescaled(latest)
+    ...counts
   }
 }
 
@@ -65,8 +69,10 @@ const lines = ({ clients, kv: { data, ends = Table.empty, time }, writes }: Lock
     return `${key} is ${value}${end === undefined ? "" : `, until ${end}`}`
   }),
   `it is ${time}`,
-  ...Object.entries(clients).map(([c, { reserved, ...rest }]) =>
-    `${c} ${canonical(reserved.length === 0 ? rest : { reserved, ...rest })}`
+  ...Object.entries(clients).map(([c, { drawn, fence, held, ...rest }]) =>
+    `${c} ${
+      canonical({ ...rest, ...drawn > 0 && { drawn }, ...held && { held }, ...fence !== InitHolder.fence && { fence } })
+    }`
   ),
   `${writes} writes`
 ]
@@ -75,7 +81,8 @@ export const locks: Family<LocksSpec, LocksWorld> = {
   bounds: {
     takes: budget("takes", takes),
     writes: budget("writes", "writes under the lock"),
-    passes: budget("passes", "clock advances")
+    passes: budget("passes", "clock advances"),
+    deletes: budget("deletes", "deletions of the lock's keys")
   },
   define: (spec) => ({
     actor: "clients",
@@ -91,7 +98,7 @@ export const locks: Family<LocksSpec, LocksWorld> = {
           Nil: "Nil",
           Key: stringSet(Object.keys(keys)),
           Client: stringSet(spec.clients),
-          Epoch: spec.epoch === true ? 2 * specifiedRange : 0,
+          Asking: stringSet(spec.asking ?? []),
           Lease: spec.lease,
           Pause: `{${spec.pause.join(", ")}}`
         },

@@ -4,29 +4,26 @@
  * that clients send to servers.
  */
 import { isDeepStrictEqual } from "node:util"
-import { Claims, TakeAbove, tokenFloor } from "../../../src/kv/Epochs.ts"
-import type { Claim } from "../../../src/kv/Epochs.ts"
 import {
-  Confirm,
-  counterFloor,
-  counterKey,
-  Draw,
-  ephemeralToken,
+  fenceKey,
   Guarded,
-  isEphemeral,
+  Hold,
+  isTicket,
+  isValid,
   Keep,
+  needsTicket,
   Owned,
   ownerKey,
+  ownerRecord,
   Release,
   Renew,
-  Reserve,
-  TakeEphemeral,
-  tokenAfter,
-  tokenKey,
-  tokenRange
+  Take,
+  ticketOf,
+  tokenFor,
+  tokenKey
 } from "../../../src/kv/Locks.ts"
-import { execute, valueOf } from "../../../src/kv/Map.ts"
-import type { Data, Swap } from "../../../src/kv/Map.ts"
+import { valueOf } from "../../../src/kv/Map.ts"
+import type { Operation, Swap } from "../../../src/kv/Map.ts"
 import { Advance, InitKV, storeMachine } from "../../../src/kv/Sessions.ts"
 import type { KV } from "../../../src/kv/Sessions.ts"
 import { withEnds } from "../../../src/kv/expiringKeys.ts"
@@ -35,29 +32,31 @@ import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 
 const name = "lock"
 const guarded = "guarded"
-const counter = counterKey(name)
 
 /** All keys that there are, by the names that they have in the specification. */
 export const keys: Readonly<Record<string, string>> = {
   lock: name,
   token: tokenKey(name),
   owner: ownerKey(name),
-  counter,
   guarded
 }
 
 /** The fields are explained in `InitHolder` of the specification. */
 export interface Holder {
   readonly seen: readonly [] | readonly [string | null]
-  readonly reserved: readonly [ticket?: number, token?: number]
+  readonly held: string | null
+  readonly drawn: number
   readonly token: number
+  readonly fence: string
   readonly value: readonly [] | readonly [string | null]
 }
 
-export const InitHolder: Holder = { seen: [], reserved: [], token: 0, value: [] }
+export const InitHolder: Holder = { seen: [], held: null, drawn: 0, token: 0, fence: tokenKey(name), value: [] }
 
 export interface LocksWorld {
   readonly kv: KV
+  readonly draws: number
+  readonly tickets: number
   readonly clients: Readonly<Record<string, Holder>>
   readonly writes: number
   readonly latest: number
@@ -70,17 +69,18 @@ export interface Bounds {
   readonly asking?: ReadonlyArray<string>
   /** Whether clients may also acquire the lock as an ephemeral one. */
   readonly ephemeral?: boolean
-  /** Whether the cluster has an epoch. */
-  readonly epoch?: boolean
+  /** Whether a client draws and acquires in one step. */
+  readonly atOnce?: boolean
+  /** Whether the clients that look may also be of an earlier version. */
+  readonly older?: boolean
   readonly lease: number
   readonly pause: ReadonlyArray<number>
 }
 
-/** The constant `Epoch` of the specification, at the scale of the code. */
-export const epochIn = ({ epoch = false }: Bounds): number => epoch ? 2 * tokenRange : 0
-
 export const InitWorld = ({ clients }: Bounds): LocksWorld => ({
   kv: InitKV,
+  draws: 0,
+  tickets: 0,
   clients: Object.fromEntries(clients.map((c) => [c, InitHolder])),
   writes: 0,
   latest: 0
@@ -93,9 +93,7 @@ const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld 
 
 const Holds = ({ token }: Holder): boolean => token !== 0
 
-const isIdle = (client: Holder): boolean => isDeepStrictEqual(client, InitHolder)
-
-const Has = ({ reserved: [ticket], token }: Holder, value: string): boolean => [token, ticket].includes(Number(value))
+const Has = ({ held, token }: Holder, value: string): boolean => value === held || value === `${token}`
 
 interface After {
   readonly kv: KV
@@ -103,93 +101,84 @@ interface After {
 }
 
 /** The store after it has applied the operation, and whether the swap has succeeded. */
-const applied = (kv: KV, operation: Swap): After => {
+const applied = (kv: KV, operation: Operation): After => {
   const { data, ends, response } = storeMachine(kv, operation)
   return { kv: withEnds({ ...kv, data }, ends!), isDone: response === true }
 }
 
 type Action<Of> = (bounds: Bounds, w: LocksWorld, of: Of) => LocksWorld | undefined
 
-const Look = (w: LocksWorld, c: string, key: string): LocksWorld | undefined =>
-  isIdle(w.clients[c]!) ? Become(w, c, { seen: [valueOf(w.kv.data, key)] }) : undefined
+const withOwner = ({ asking = [] }: Bounds, c: string, value: number | string, swap: Swap): Swap =>
+  asking.includes(c) ? Owned(name, c, value, swap) : swap
 
-const LookAction: Action<string> = (_, w, c) => Look(w, c, tokenKey(name))
+const stored = ({ kv }: LocksWorld, key: string): string | null => valueOf(kv.data, key)
 
-const LookEphemeralAction: Action<string> = (_, w, c) => Look(w, c, counter)
+const LookAction: Action<string> = (_, w, c) =>
+  isDeepStrictEqual(w.clients[c], InitHolder) ? Become(w, c, { seen: [stored(w, tokenKey(name))] }) : undefined
 
-const Try = (w: LocksWorld, c: string, take: Swap, token: number): LocksWorld => {
-  const { isDone, kv } = applied(w.kv, take)
-  return { ...Become(w, c, isDone ? { ...InitHolder, token } : InitHolder), kv, latest: isDone ? token : w.latest }
+const Ask = (ephemeral: boolean): Action<string> => ({ lease }, w, c) => {
+  const client = w.clients[c]!
+  if (client.seen.length > 0) return undefined
+  const [held, greatest] = [stored(w, name), stored(w, tokenKey(name))]
+  const isOwn = held !== null && stored(w, ownerKey(name)) === ownerRecord(c, held)
+  if (!isOwn || !isValid(name, held, ephemeral, greatest))
+    return Become(w, c, isOwn || held === null ? { ...InitHolder, seen: [greatest], held } : InitHolder)
+  const [token, fence] = [Number(held), fenceKey(name, ephemeral, greatest)]
+  const kept: Holder = { ...InitHolder, token, fence, value: client.token === token ? client.value : [] }
+  return { ...Become(w, c, kept), kv: applied(w.kv, Keep(name, c, held, lease)).kv }
 }
+
+const HoldAction: Action<string> = (bounds, w, c) => {
+  const { held, seen: [greatest] } = w.clients[c]!
+  if (greatest === undefined || !needsTicket(held, greatest)) return undefined
+  const ticket = ticketOf(w.tickets + 1)
+  const { isDone, kv } = applied(w.kv, withOwner(bounds, c, ticket, Hold(name, ticket, bounds.lease)))
+  return { ...Become(w, c, isDone ? { held: ticket } : InitHolder), kv, tickets: w.tickets + Number(isDone) }
+}
+
+const DrawAction: Action<string> = (_, w, c) => {
+  const { drawn, held, seen: [greatest] } = w.clients[c]!
+  if (greatest === undefined || needsTicket(held, greatest) || drawn !== 0) return undefined
+  return { ...Become(w, c, { drawn: w.draws + 1 }), draws: w.draws + 1 }
+}
+
+const Acquire = (w: LocksWorld, c: string, take: Swap, token: number, fence: string): LocksWorld => {
+  const { isDone, kv } = applied(w.kv, take)
+  const client = isDone ? { ...InitHolder, token, fence } : InitHolder
+  return { ...Become(w, c, client), kv, latest: isDone ? token : w.latest }
+}
+
+const Try = (bounds: Bounds, w: LocksWorld, c: string, drawn: number, ephemeral: boolean): LocksWorld => {
+  const { held, seen: [greatest = null] } = w.clients[c]!
+  const [token, fence] = [tokenFor(drawn, greatest), fenceKey(name, ephemeral, greatest)]
+  return Acquire(
+    w,
+    c,
+    withOwner(bounds, c, token, Take(name, held, greatest, token, fence, bounds.lease)),
+    token,
+    fence
+  )
+}
+
+const Confirm = (ephemeral: boolean): Action<string> => (bounds, w, c) =>
+  w.clients[c]!.drawn === 0 ? undefined : Try(bounds, w, c, w.clients[c]!.drawn, ephemeral)
 
 const TakeAction: Action<string> = (bounds, w, c) => {
-  const [[greatest], epoch] = [w.clients[c]!.seen, epochIn(bounds)]
-  if (greatest === undefined) return undefined
-  return Try(w, c, TakeAbove(name, greatest, epoch, bounds.lease), tokenAfter(tokenFloor(greatest, epoch)))
+  const { drawn, seen } = w.clients[c]!
+  if (seen.length === 0 || drawn !== 0) return undefined
+  const after = Try(bounds, w, c, w.draws + 1, false)
+  return { ...after, draws: Math.max(w.draws, after.latest) }
 }
 
-const nextEphemeral = (count: string | null, epoch: number): number =>
-  ephemeralToken(tokenAfter(tokenFloor(count, counterFloor(epoch))), epoch)
-
-const TakeEphemeralAction: Action<string> = (bounds, w, c) => {
-  const [count] = w.clients[c]!.seen
-  if (count === undefined) return undefined
-  const token = nextEphemeral(count, epochIn(bounds))
-  return Try(w, c, TakeEphemeral(name, count, token, bounds.lease, counter), token)
+const CountAction: Action<string> = ({ lease }, w, c) => {
+  const { drawn, seen: [greatest = null] } = w.clients[c]!
+  if (greatest === null || drawn !== 0) return undefined
+  const token = Number(greatest) + 1
+  return Acquire(w, c, Take(name, null, greatest, token, tokenKey(name), lease), token, tokenKey(name))
 }
 
-/** `tokenRange` in the specification, whose tickets begin there. */
-export const specifiedRange = 1000
-
-const FreshTicket = ({ clients }: LocksWorld): number => {
-  let ticket = specifiedRange
-  while (Object.values(clients).some(({ reserved }) => reserved[0] === ticket)) ticket++
-  return ticket
-}
-
-const ReserveAction: Action<string> = (bounds, w, c) => {
-  const count = valueOf(w.kv.data, counter)
-  if (!isIdle(w.clients[c]!) || tokenFloor(count, counterFloor(epochIn(bounds))) !== count) return undefined
-  const { isDone, kv } = applied(w.kv, Reserve(name, FreshTicket(w), bounds.lease))
-  return { ...Become(w, c, isDone ? { reserved: [FreshTicket(w)] } : {}), kv }
-}
-
-const DrawAction: Action<string> = (bounds, w, c) => {
-  const [ticket, token] = w.clients[c]!.reserved
-  if (ticket === undefined || token !== undefined) return undefined
-  const { data, response } = execute(w.kv.data, Draw(counter))
-  return {
-    ...Become(w, c, { reserved: [ticket, ephemeralToken(Number(response), epochIn(bounds))] }),
-    kv: { ...w.kv, data }
-  }
-}
-
-const ConfirmAction: Action<string> = ({ lease }, w, c) => {
-  const [ticket, token] = w.clients[c]!.reserved
-  return token === undefined ? undefined : Try(w, c, Confirm(name, ticket!, token, lease), token)
-}
-
-const Ask = (w: LocksWorld, c: string, claims: ReadonlyArray<Claim>): LocksWorld => {
-  const granted = claims.find(({ swap }) => applied(w.kv, swap).isDone)
-  const token = granted?.token ?? 0
-  return {
-    ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }),
-    kv: granted === undefined ? w.kv : applied(w.kv, granted.swap).kv,
-    latest: token === 0 ? w.latest : token
-  }
-}
-
-const AskAction: Action<string> = (bounds, w, c) =>
-  Ask(w, c, Claims(name, c, valueOf(w.kv.data, tokenKey(name)), epochIn(bounds), bounds.lease))
-
-const AskEphemeralAction: Action<string> = (bounds, w, c) => {
-  const [held, count, { lease }] = [valueOf(w.kv.data, name), valueOf(w.kv.data, counter), bounds]
-  const token = nextEphemeral(count, epochIn(bounds))
-  const take = Owned(name, c, token, TakeEphemeral(name, count, token, lease, counter), lease)
-  return Ask(w, c, [{ swap: Keep(name, c, held, lease), token: Number(held) }, { swap: take, token }])
-}
-
-const ForgetAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, InitHolder) : undefined
+const ForgetAction: Action<string> = (_, w, c) =>
+  Holds(w.clients[c]!) || w.clients[c]!.held !== null ? Become(w, c, InitHolder) : undefined
 
 const RenewAction: Action<string> = ({ lease }, w, c) => {
   const client = w.clients[c]!
@@ -202,10 +191,10 @@ const ReadAction: Action<string> = (_, w, c) =>
   Holds(w.clients[c]!) ? Become(w, c, { value: [valueOf(w.kv.data, guarded)] }) : undefined
 
 const WriteAction: Action<string> = (_, w, c) => {
-  const { token, value: [value] } = w.clients[c]!
+  const { fence, token, value: [value] } = w.clients[c]!
   if (value === undefined) return undefined
-  const more: Swap = { op: "swap", from: [], to: [[guarded, `${tokenAfter(value)}`]] }
-  const { isDone, kv } = applied(w.kv, Guarded(name, token, more))
+  const more: Swap = { op: "swap", from: [], to: [[guarded, `${Number(value) + 1}`]] }
+  const { isDone, kv } = applied(w.kv, Guarded(fence, token, more))
   return { ...Become(w, c, isDone ? { value: [] } : InitHolder), kv, writes: isDone ? w.writes + 1 : w.writes }
 }
 
@@ -216,23 +205,31 @@ const ReleaseAction: Action<string> = (_, w, c) => {
 
 const PassAction: Action<number> = (_, w, pause) => ({ ...w, kv: Advance(w.kv, w.kv.time + pause) })
 
+const Remove = (...removed: ReadonlyArray<string>): Action<string> => (_, w) =>
+  removed.every((key) => stored(w, key) === null)
+    ? undefined
+    : { ...w, kv: applied(w.kv, { op: "remove", keys: removed }).kv }
+
 /** The actions by the names that they have in the specification's `Next`, and the budgets that they use up. `asking`: only of clients that do, or don't. */
 export const clientActions: ReadonlyArray<{
   readonly name: string
   readonly asking?: boolean
-  readonly ephemeral?: true
+  /** Only in the models that have, or lack, the option `atOnce`. */
+  readonly atOnce?: boolean
+  /** The option that a model must have. */
+  readonly needs?: "ephemeral" | "older"
   readonly spends?: "takes" | "writes"
   readonly outcome: Action<string>
 }> = [
   { name: "LookAction", asking: false, outcome: LookAction },
-  { name: "LookEphemeralAction", asking: false, ephemeral: true, outcome: LookEphemeralAction },
-  { name: "TakeAction", asking: false, spends: "takes", outcome: TakeAction },
-  { name: "TakeEphemeralAction", asking: false, ephemeral: true, spends: "takes", outcome: TakeEphemeralAction },
-  { name: "ReserveAction", asking: false, ephemeral: true, spends: "takes", outcome: ReserveAction },
-  { name: "DrawAction", asking: false, ephemeral: true, outcome: DrawAction },
-  { name: "ConfirmAction", asking: false, ephemeral: true, outcome: ConfirmAction },
-  { name: "AskAction", asking: true, spends: "takes", outcome: AskAction },
-  { name: "AskEphemeralAction", asking: true, ephemeral: true, spends: "takes", outcome: AskEphemeralAction },
+  { name: "AskAction", asking: true, outcome: Ask(false) },
+  { name: "AskEphemeralAction", asking: true, needs: "ephemeral", outcome: Ask(true) },
+  { name: "HoldAction", atOnce: false, outcome: HoldAction },
+  { name: "DrawAction", atOnce: false, spends: "takes", outcome: DrawAction },
+  { name: "ConfirmAction", atOnce: false, outcome: Confirm(false) },
+  { name: "ConfirmEphemeralAction", needs: "ephemeral", outcome: Confirm(true) },
+  { name: "TakeAction", atOnce: true, spends: "takes", outcome: TakeAction },
+  { name: "CountAction", asking: false, needs: "older", spends: "takes", outcome: CountAction },
   { name: "ForgetAction", asking: true, outcome: ForgetAction },
   { name: "RenewAction", outcome: RenewAction },
   { name: "ReadAction", outcome: ReadAction },
@@ -241,10 +238,12 @@ export const clientActions: ReadonlyArray<{
 ]
 
 /** What this client may do. */
-export const actionsOf = ({ asking = [], ephemeral = false }: Bounds, c: string) =>
-  clientActions.filter((action) =>
-    (action.asking ?? asking.includes(c)) === asking.includes(c) && (ephemeral || action.ephemeral !== true)
+export const actionsOf = (bounds: Bounds, c: string): typeof clientActions => {
+  const [isAsking, isAtOnce] = [bounds.asking?.includes(c) === true, bounds.atOnce === true]
+  return clientActions.filter(({ asking = isAsking, atOnce = isAtOnce, needs }) =>
+    asking === isAsking && atOnce === isAtOnce && (needs === undefined || bounds[needs] === true)
   )
+}
 
 export const timeActions: ReadonlyArray<
   { readonly name: string; readonly spends: "passes"; readonly outcome: Action<number> }
@@ -252,11 +251,19 @@ export const timeActions: ReadonlyArray<
   { name: "PassAction", spends: "passes", outcome: PassAction }
 ]
 
+export const userActions: ReadonlyArray<
+  { readonly name: string; readonly spends: "deletes"; readonly outcome: Action<string> }
+> = [
+  { name: "DeleteLockAction", spends: "deletes", outcome: Remove(name) },
+  { name: "DeleteTokenAction", spends: "deletes", outcome: Remove(tokenKey(name)) },
+  { name: "FlushAction", spends: "deletes", outcome: Remove(name, tokenKey(name), ownerKey(name)) }
+]
+
 // What must hold.
 
 type Property = Predicate<LocksWorld, never, null>
 
-const greatestIn = (data: Data): string | null => valueOf(data, tokenKey(name))
+const isDeletion = (label: string): boolean => userActions.some((action) => label.startsWith(action.name))
 
 export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
   {
@@ -277,35 +284,34 @@ export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
     }
   },
   {
-    name: "NothingIsLeft",
-    reads: "actors",
-    holds: ([world]) => {
-      const { data, ends = Table.empty } = world!.kv
-      const isPermanent = (key: string): boolean => valueOf(data, key) !== null && Table.get(ends, key) === undefined
-      return world!.latest === 0 || world!.latest >= epochIn(bounds)
-        || ![name, tokenKey(name), ownerKey(name)].some(isPermanent)
-    }
-  },
-  {
     name: "NoUpdateIsLost",
     reads: "actors",
     holds: ([world]) => Number(valueOf(world!.kv.data, guarded) ?? 0) === world!.writes
   },
   {
+    name: "NothingIsLeft",
+    reads: "step",
+    holds: ({ after, before, label }) => {
+      const isPermanent = (key: string): boolean =>
+        stored(after, key) !== null && Table.get(after.kv.ends ?? Table.empty, key) === undefined
+      return !label.startsWith("ConfirmEphemeralAction") || stored(before, tokenKey(name)) !== null
+        || ![name, tokenKey(name), ownerKey(name)].some(isPermanent)
+    }
+  },
+  {
     name: "TokensGrow",
     reads: "step",
     holds: ({ after, before }) => {
-      const [greatest, next] = [greatestIn(before.kv.data), greatestIn(after.kv.data)]
-      return (next === greatest || next === `${Number(greatest ?? epochIn(bounds)) + 1}`)
-        && (before.latest === 0 || after.latest >= before.latest)
+      const value = stored(after, name)
+      return value === null || value === stored(before, name) || isTicket(value) || Number(value) > before.latest
     }
   },
   {
     name: "KeptUntilItsTime",
     reads: "step",
-    holds: ({ after, before }) => {
+    holds: ({ after, before, label }) => {
       const token = valueOf(before.kv.data, name)
-      return token === null || valueOf(after.kv.data, name) === token
+      return token === null || valueOf(after.kv.data, name) === token || isDeletion(label)
         || after.kv.time > Table.get<string, number>(before.kv.ends ?? Table.empty, name)!
         || Object.entries(before.clients).some(([c, client]) => Has(client, token) && !Has(after.clients[c]!, token))
     }
@@ -314,13 +320,13 @@ export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
     name: "AskedAgainIsTheSame",
     reads: "step",
     holds: ({ after, before, label }) => {
-      const held = valueOf(before.kv.data, name)
-      const owner = valueOf(before.kv.data, ownerKey(name))
+      const [latest, greatest] = [`${before.latest}`, stored(before, tokenKey(name))]
       const asks = (c: string): boolean =>
-        label === `AskEphemeralAction_${c}` || (Number(held) > epochIn(bounds) && label === `AskAction_${c}`)
-      return held === null
+        (greatest === latest && label === `AskAction_${c}`)
+        || ([null, latest].includes(greatest) && label === `AskEphemeralAction_${c}`)
+      return stored(before, name) !== latest
         || Object.entries(after.clients).every(([c, { token }]) =>
-          !asks(c) || owner !== `${held} ${c}` || `${token}` === held
+          !asks(c) || stored(before, ownerKey(name)) !== `${latest} ${c}` || token === before.latest
         )
     }
   },
@@ -341,6 +347,13 @@ const step = (name: string, holds: (s: LocalStep<LocksWorld, never>) => boolean)
   holds
 })
 
+/** A step in which this client sends `Take`. */
+const takeStep = (name: string, holds: (client: Holder, s: LocalStep<LocksWorld, never>) => boolean): Property =>
+  step(
+    name,
+    (s) => s.label.startsWith("Confirm") && holds(s.before.clients[s.label.slice(s.label.indexOf("_") + 1)]!, s)
+  )
+
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   step(
@@ -349,15 +362,11 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
   ),
   step(
     "LostUnnoticed",
-    ({ after, label }) => label.startsWith("TakeAction") && Object.values(after.clients).filter(Holds).length > 1
-  ),
-  step(
-    "TakenByAnother",
-    ({ after, label }) => label.startsWith("TakeAction") && !Object.values(after.clients).some(Holds)
+    ({ after, label }) => /^(Take|Confirm)/.test(label) && Object.values(after.clients).filter(Holds).length > 1
   ),
   step(
     "AskedInVain",
-    ({ after, before, label }) => label.startsWith("AskAction") && isDeepStrictEqual(after.kv, before.kv)
+    ({ after, before, label }) => label.startsWith("AskAction") && isDeepStrictEqual(after, before)
   ),
   step(
     "AskedAgain",
@@ -365,12 +374,21 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
       label.startsWith("AskAction") && !Object.values(before.clients).some(Holds)
       && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)
   ),
-  step(
-    "ReservationExpired",
-    ({ after, before, label }) => label.startsWith("ConfirmAction") && after.latest === before.latest
+  takeStep("TicketLost", ({ held }, { after, before }) => held !== null && after.latest === before.latest),
+  takeStep(
+    "Overtaken",
+    ({ drawn, held }, { before }) => held === null && stored(before, name) === null && drawn < before.latest
   ),
-  step("OrdinaryAfterEphemeral", ({ after, before }) => isEphemeral(before.latest) && !isEphemeral(after.latest)),
-  step("EphemeralWrite", ({ after, before }) => isEphemeral(before.latest) && after.writes > before.writes),
+  takeStep("Reissued", ({ held }, { after, before }) => held === `${before.latest}` && after.latest > before.latest),
+  takeStep(
+    "TakenWithoutTokenKey",
+    ({ seen }, { after, before }) => seen[0] === null && after.latest > before.latest && before.latest > 0
+  ),
+  takeStep("BehindOlderClient", ({ drawn }, { after, before }) => after.latest > Math.max(drawn, before.latest)),
+  step(
+    "EphemeralWrite",
+    ({ after, before }) => stored(before, tokenKey(name)) === null && after.writes > before.writes
+  ),
   step(
     "Renewed",
     ({ after, before, label }) => label.startsWith("RenewAction") && !isDeepStrictEqual(after.kv, before.kv)

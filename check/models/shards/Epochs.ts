@@ -2,13 +2,23 @@
  * Session ids and fencing tokens through restores. Twin of spec/Epochs.tla. The world holds numbers; each step turns
  * them into the state of a served machine, applies an entry or a served rule, and reads the numbers back.
  */
-import { isDeepStrictEqual } from "node:util"
 import { withRestore } from "../../../src/kv/expiringKeys.ts"
 import * as Epochs from "../../../src/kv/Epochs.ts"
-import { ownerKey, tokenKey } from "../../../src/kv/Locks.ts"
+import {
+  Hold,
+  isTicket,
+  isValid,
+  needsTicket,
+  Owned,
+  ownerKey,
+  Take,
+  ticketOf,
+  tokenFor,
+  tokenKey
+} from "../../../src/kv/Locks.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import { execute, valueOf } from "../../../src/kv/Map.ts"
-import type { Swap } from "../../../src/kv/Map.ts"
+import type { Operation } from "../../../src/kv/Map.ts"
 import { Execute, InitKV, OpenSession } from "../../../src/kv/Sessions.ts"
 import type { KV } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
@@ -35,7 +45,8 @@ export interface EpochsWorld {
   readonly state: State
   readonly backups: ReadonlyArray<State>
   readonly now: number
-  readonly seen: readonly [] | readonly [greatest: number, epoch: number]
+  readonly seen: readonly [] | readonly [greatest: number]
+  readonly drawn: number
   readonly taken: number
   /** In ascending order. */
   readonly issued: Readonly<Record<Kind, ReadonlyArray<number>>>
@@ -48,6 +59,7 @@ export const InitWorld: EpochsWorld = {
   backups: [],
   now: 0,
   seen: [],
+  drawn: 0,
   taken: 0,
   issued: { session: [], token: [] },
   ceiling: { session: 0, token: 0 },
@@ -60,7 +72,13 @@ const name = "lock"
 const owner = "owner"
 const leaseMs = 1
 
-const textOf = (token: number): string | null => token === 0 ? null : `${token}`
+/** The world has the numbers of the specification, whose `tokenBase` is so much less than the code's. */
+const baseDifference = Epochs.tokenBase - 3000
+const ticket = ticketOf(1)
+
+const textOf = (value: number): string | null => value === 0 ? null : value < 0 ? ticket : `${value + baseDifference}`
+const numberOf = (text: string | null): number =>
+  text === null ? 0 : isTicket(text) ? -1 : Number.parseInt(text, 10) - baseDifference
 
 const kvOf = ({ epoch, keys, offset }: State): KV => {
   const values = [
@@ -68,12 +86,14 @@ const kvOf = ({ epoch, keys, offset }: State): KV => {
     [tokenKey(name), keys.greatest, ""],
     [ownerKey(name), keys.owner, ` ${owner}`]
   ] as const
-  const data = Table.tableOf(values.flatMap(([key, token, rest]) => token === 0 ? [] : [[key, token + rest] as const]))
+  const data = Table.tableOf(
+    values.flatMap(([key, token, rest]) => token === 0 ? [] : [[key, textOf(token) + rest] as const])
+  )
   return withRestore({ ...InitKV, data }, epoch === 0 ? undefined : { epoch, offset })
 }
 
 const stateOf = (kv: KV, count: number): State => {
-  const tokenAt = (key: string): number => Number.parseInt(valueOf(kv.data, key) ?? "0", 10)
+  const tokenAt = (key: string): number => numberOf(valueOf(kv.data, key))
   return {
     count,
     epoch: Epochs.epochOf(kv),
@@ -108,11 +128,31 @@ const applied = (isSharded: boolean, before: State, value: string): readonly [st
   return [stateOf(kv, opened), reply?.status === "OPENED" ? reply.session : 0]
 }
 
-/** The state after the swap; `undefined` if the swap fails. */
-const after = (state: State, swap: Swap): State | undefined => {
+/** The state after the operation, and whether a swap has succeeded. */
+const after = (state: State, operation: Operation): readonly [state: State, isDone: boolean] => {
   const kv = kvOf(state)
-  const { data, response } = execute(kv.data, swap)
-  return response === true ? stateOf({ ...kv, data }, state.count) : undefined
+  const { data, response } = execute(kv.data, operation)
+  return [stateOf({ ...kv, data }, state.count), response === true]
+}
+
+const opened = (state: State, isSharded: boolean): ReturnType<typeof applied> => {
+  const request = { type: "open", timeout: 1 } as const
+  const value = isSharded
+    ? group.encode({ type: "serve", shard: 1, request }, 0, group.init)
+    : mapMachine.encode(request, 0, mapMachine.init)
+  return applied(isSharded, state, value)
+}
+
+const readEpoch = (state: State): number => {
+  const operation = { op: "get", key: Epochs.epochKey(name) } as const
+  const { reply } = Execute(OpenSession(kvOf(state), 1, 1).kv, {
+    type: "command",
+    session: 1,
+    seq: 1,
+    first: 1,
+    operation
+  })
+  return Epochs.epochFrom("response" in reply ? reply.response as string | null : null)
 }
 
 // The steps.
@@ -131,46 +171,53 @@ const Issue = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld => ({
 type Outcome = (w: EpochsWorld, isSharded: boolean) => EpochsWorld | undefined
 
 const OpenAction: Outcome = (w, isSharded) => {
-  const request = { type: "open", timeout: 1 } as const
-  const value = isSharded
-    ? group.encode({ type: "serve", shard: 1, request }, 0, group.init)
-    : mapMachine.encode(request, 0, mapMachine.init)
-  const [state, session] = applied(isSharded, w.state, value)
+  const [state, session] = opened(w.state, isSharded)
   return Issue({ ...w, state }, "session", session)
 }
 
 const ReadAction: Outcome = (w) => {
-  if (w.seen.length > 0 || w.taken > 0) return undefined
-  const { kv } = OpenSession(kvOf(w.state), 1, 1)
-  const get = (key: string): string | null => {
-    const { reply } = Execute(kv, { type: "command", session: 1, seq: 1, first: 1, operation: { op: "get", key } })
-    return "response" in reply ? reply.response as string | null : null
-  }
-  return { ...w, seen: [Number(get(tokenKey(name))), Epochs.epochFrom(get(Epochs.epochKey(name)))] }
+  const { greatest, lock } = w.state.keys
+  if (w.seen.length > 0 || w.taken > 0 || lock !== 0) return undefined
+  const [state] = needsTicket(null, textOf(greatest)) ? after(w.state, Hold(name, ticket, leaseMs)) : [w.state]
+  return { ...w, state, seen: [greatest] }
+}
+
+const DrawAction: Outcome = (w, isSharded) => {
+  if (w.seen.length === 0 || w.drawn > 0) return undefined
+  const [state, session] = opened(w.state, isSharded)
+  return { ...w, state, drawn: Epochs.drawnFrom(session) - baseDifference }
 }
 
 const TakeAction: Outcome = (w) => {
-  if (w.seen.length === 0) return undefined
-  const [greatest, epoch] = w.seen
-  const state = after(w.state, Epochs.TakeAbove(name, textOf(greatest), epoch, leaseMs))
-  return state === undefined ? { ...w, seen: [] } : { ...w, seen: [], state, taken: state.keys.lock }
+  if (w.drawn === 0) return undefined
+  const greatest = textOf(w.seen[0]!)
+  const [held, token] = [needsTicket(null, greatest) ? ticket : null, tokenFor(w.drawn + baseDifference, greatest)]
+  const [state, isDone] = after(w.state, Take(name, held, greatest, token, tokenKey(name), leaseMs))
+  return { ...w, state, seen: [], drawn: 0, taken: isDone ? token - baseDifference : 0 }
 }
 
-const CheckAction: Outcome = (w) => {
-  if (w.taken === 0) return undefined
-  return { ...Epochs.isCurrent(w.taken, w.state.epoch) ? Issue(w, "token", w.taken) : w, taken: 0 }
-}
+const isCurrent = (w: EpochsWorld, token: number): boolean =>
+  Epochs.isCurrent(token + baseDifference, readEpoch(w.state))
 
-const AskAction: Outcome = (w) => {
-  for (const { swap, token } of Epochs.Claims(name, owner, textOf(w.state.keys.greatest), w.state.epoch, leaseMs)) {
-    const state = after(w.state, swap)
-    if (state !== undefined) return (isDeepStrictEqual(state, w.state) ? Tell : Issue)({ ...w, state }, "token", token)
-  }
-  return w
+const CheckAction: Outcome = (w) =>
+  w.taken === 0 ? undefined : { ...isCurrent(w, w.taken) ? Issue(w, "token", w.taken) : w, taken: 0 }
+
+const AskAction: Outcome = (w, isSharded) => {
+  const { keys } = w.state
+  if (keys.lock !== 0 && keys.lock !== keys.owner) return undefined
+  const [held, greatest] = [textOf(keys.lock), textOf(keys.greatest)]
+  if (held !== null && isValid(name, held, false, greatest) && isCurrent(w, keys.lock))
+    return Tell(w, "token", keys.lock)
+  const [drawing, session] = opened(w.state, isSharded)
+  const token = tokenFor(Epochs.drawnFrom(session), greatest)
+  const [state] = after(drawing, Owned(name, owner, token, Take(name, held, greatest, token, tokenKey(name), leaseMs)))
+  return Issue({ ...w, state }, "token", token - baseDifference)
 }
 
 const FreeAction: Outcome = (w) =>
   w.state.keys.lock === 0 ? undefined : { ...w, state: { ...w.state, keys: { ...w.state.keys, lock: 0, owner: 0 } } }
+
+const FlushAction: Outcome = (w) => ({ ...w, state: after(w.state, { op: "clear" })[0] })
 
 const BackupAction: Outcome = (w) => ({ ...w, backups: [...w.backups, w.state] })
 
@@ -194,18 +241,20 @@ const RestoreAction = (n: number): Outcome => (w, isSharded) => {
 
 export interface Action {
   readonly name: string
-  readonly spends?: "opens" | "takes" | "asks" | "backups" | "restores"
+  readonly spends?: "opens" | "takes" | "asks" | "flushes" | "backups" | "restores"
   readonly outcome: Outcome
 }
 
 /** By their names in the specification, with the budgets that they use up. */
 export const clientActions: ReadonlyArray<Action> = [
   { name: "OpenAction", spends: "opens", outcome: OpenAction },
-  { name: "ReadAction", outcome: ReadAction },
-  { name: "TakeAction", spends: "takes", outcome: TakeAction },
+  { name: "ReadAction", spends: "takes", outcome: ReadAction },
+  { name: "DrawAction", outcome: DrawAction },
+  { name: "TakeAction", outcome: TakeAction },
   { name: "CheckAction", outcome: CheckAction },
   { name: "AskAction", spends: "asks", outcome: AskAction },
   { name: "FreeAction", outcome: FreeAction },
+  { name: "FlushAction", spends: "flushes", outcome: FlushAction },
   { name: "BackupAction", spends: "backups", outcome: BackupAction },
   { name: "MigrateAction", outcome: MigrateAction }
 ]
@@ -221,11 +270,15 @@ export const restoreAction = (n: number): Action => ({
 
 type Property = Predicate<EpochsWorld, never, null>
 
-export const properties: ReadonlyArray<Property> = [{
+export const properties = (isSharded: boolean): ReadonlyArray<Property> => [{
   name: "NeverAgain",
   reads: "actors",
   holds: ([w]) =>
     !w!.repeated && (["session", "token"] as const).every((kind) => w!.issued[kind].every((n) => n > w!.ceiling[kind]))
+}, {
+  name: "NoTokenIsForeign",
+  reads: "actors",
+  holds: ([w]) => !Epochs.isForeign(textOf(w!.state.keys.greatest), opened(w!.state, isSharded)[1])
 }]
 
 const step = (name: string, action: string, holds: (s: LocalStep<EpochsWorld, never>) => boolean): Property => ({
@@ -239,13 +292,18 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
   step(
     "TakenAfterTwoRestores",
     "CheckAction",
-    ({ after }) => after.ceiling.token > 100 && after.issued.token.length > 0
+    ({ after }) => after.ceiling.token > 3100 && after.issued.token.length > 0
   ),
   step("TakenByAnOldToken", "TakeAction", ({ after }) => after.taken > 0 && after.taken <= after.ceiling.token),
   step(
     "Reissued",
     "AskAction",
     ({ after, before }) => before.state.keys.owner > 0 && after.state.keys.owner > before.state.keys.owner
+  ),
+  step(
+    "TakenAfterFlush",
+    "AskAction",
+    ({ before }) => before.state.keys.greatest === 0 && before.issued.token.length > 0
   ),
   step("OlderAfterNewer", "RestoreAction_1", ({ before }) => (before.backups[1]?.epoch ?? 0) > 0)
 ].map((predicate) => [predicate.name, predicate]))

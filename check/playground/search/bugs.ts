@@ -58,7 +58,17 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "zoo-snapshot-of-change",
     "apply"
   ],
-  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked", "locks-ephemeral"],
+  "src/kv": [
+    "kv-retry",
+    "kv-failover",
+    "kv-expiry",
+    "kv-window",
+    "kv-ends",
+    "locks",
+    "locks-asked",
+    "locks-ephemeral",
+    "locks-deleted"
+  ],
   "src/shards": [
     "shards-move",
     "shards-there-and-back",

@@ -16,11 +16,11 @@ const keyNames: Readonly<Record<string, string>> = {
 }
 const keyValue = (key: string): string => keyNames[key] ?? key
 
-/** The code stores a token, or a token and its owner, as text. */
-const stored = (text: string | null): Value => {
-  if (text === null) return null
-  const [token, ...owner] = text.split(" ")
-  return owner.length === 0 ? Number(token) : [Number(token), ...owner]
+/** The code stores a token or a ticket as text, and its owner behind it. */
+const stored = (text: number | string | null): Value => {
+  if (typeof text !== "string") return text
+  const [value, ...owner] = text.replace(Locks.ticketOf(0).slice(0, -1), "-").split(" ")
+  return owner.length === 0 ? Number(value) : [Number(value), ...owner]
 }
 
 const pair = ([key, text]: Said): Value => [keyValue(key), stored(text)]
@@ -34,34 +34,47 @@ const swap = (s: Swap): Value => ({
 
 export const runLocks = (caller: Caller, draw: Draw): void => {
   const lease = draw.between(1, 60_000)
-  const constants = { Lease: () => lease, tokenRange: () => Locks.tokenRange }
+  const constants = { Lease: () => lease, tokenRange: () => Epochs.tokenRange }
   const rules = rulesOf(
     caller,
     { module: "LockRules", constants },
     { ...Locks, ...Epochs },
     {
-      TakeAbove: [[omitted, stored, plain, omitted], swap],
-      Claims: [[omitted, plain, stored, plain, omitted], (all) => all.map((one) => ({ ...one, swap: swap(one.swap) }))],
+      ticketOf: [[plain], stored],
+      needsTicket: [[stored, stored], plain],
+      Hold: [[omitted, stored, omitted], swap],
+      tokenFor: [[plain, stored], plain],
+      fenceKey: [[omitted, plain, stored], keyValue],
+      Take: [[omitted, stored, stored, plain, keyValue, omitted], swap],
       Renew: [[omitted, plain, omitted], swap],
-      Release: [[omitted, plain], swap],
-      counterFloor: [[plain], plain],
-      ephemeralToken: [[plain, plain], plain],
-      TakeEphemeral: [[omitted, stored, plain, omitted, omitted], swap],
-      Reserve: [[omitted, plain, omitted], swap],
-      Confirm: [[omitted, plain, plain, omitted], swap],
-      Guarded: [[omitted, plain, swap], swap]
+      Release: [[omitted, stored], swap],
+      Owned: [[omitted, plain, stored, swap], swap],
+      isValid: [[omitted, stored, plain, stored], plain],
+      Keep: [[omitted, plain, stored, omitted], swap],
+      Guarded: [[keyValue, plain, swap], swap],
+      drawnFrom: [[plain], plain],
+      isCurrent: [[plain, plain], plain],
+      isForeign: [[stored, plain], plain]
     }
   )
-  for (const limit of [0, Locks.tokenRange / 10, Locks.tokenRange, 100 * unixMs]) {
-    const epoch = Math.max(0, draw.near(limit))
-    const greatest = draw.percent(25) ? null : `${Math.max(1, draw.near(limit))}`
-    const token = draw.of([draw.near(limit), rules.ephemeralToken(rules.counterFloor(epoch) + 1, epoch)])
-    rules.TakeAbove(name, greatest, epoch, lease)
-    rules.Claims(name, "c1", greatest, epoch, lease)
-    rules.TakeEphemeral(name, greatest, token, lease, "counter")
-    rules.Reserve(name, token, lease)
-    rules.Confirm(name, draw.near(limit), token, lease)
+  const epoch = 100 * unixMs
+  for (const limit of [0, epoch / 10, Epochs.tokenRange, epoch, Epochs.tokenBase, Epochs.tokenBase + epoch]) {
+    const [session, ephemeral] = [Math.max(1, draw.near(draw.of([0, Epochs.tokenRange, epoch]))), draw.percent(50)]
+    const near = (): number => Math.max(1, draw.near(limit))
+    const greatest = draw.percent(25) ? null : `${near()}`
+    const ticket = rules.ticketOf(draw.between(1, 1000))
+    const held = draw.of([null, ticket, `${near()}`, greatest])
+    const [token, fence] = [
+      rules.tokenFor(rules.drawnFrom(session), greatest),
+      rules.fenceKey(name, ephemeral, greatest)
+    ]
+    if (rules.needsTicket(held, greatest)) rules.Owned(name, "c1", ticket, rules.Hold(name, ticket, lease))
+    if (held !== null && rules.isValid(name, held, ephemeral, greatest)) rules.Keep(name, "c1", held, lease)
+    rules.Owned(name, "c1", token, rules.Take(name, held, greatest, token, fence, lease))
+    rules.isCurrent(near(), draw.percent(25) ? 0 : draw.near(epoch))
+    rules.isForeign(greatest, session)
+    rules.isForeign(`${draw.near(Epochs.tokenBase + session + Epochs.tokenRange / 10_000)}`, session)
     rules.Renew(name, token, lease)
-    rules.Guarded(name, token, rules.Release(name, token))
+    rules.Guarded(fence, token, rules.Release(name, token))
   }
 }

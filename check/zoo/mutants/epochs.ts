@@ -28,8 +28,8 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     id: "EP3",
     rule: "Epoch.Checked",
     title: "a token that was computed before a restore is issued after it",
-    edits: [{ file: rules, from: "boolean => token > epoch", to: "boolean => true" }],
-    spec: [{ file: specOfTokens, from: "== token > epoch", to: "== TRUE" }],
+    edits: [{ file: rules, from: "epoch === 0 || sourceOf(token) > epoch", to: "true" }],
+    spec: [{ file: specOfTokens, from: "epoch = 0 \\/ sourceOf(token) > epoch", to: "TRUE" }],
     expected: [sharded]
   },
   {
@@ -44,12 +44,8 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     id: "EP5",
     rule: "Epoch.Reissue",
     title: "a lock holder keeps its token from the backup, although later tokens were issued",
-    edits: [{ file: rules, from: "isCurrent(keep.token, epoch) ? keep : takeIf(keep.swap)", to: "keep" }],
-    spec: [{
-      file: specOfTokens,
-      from: "IF isCurrent(keep.token, epoch) THEN keep ELSE takeIf(keep.swap)",
-      to: "keep"
-    }],
+    edits: [{ file: rules, from: "sourceOf(token) > epoch", to: "token > epoch" }],
+    spec: [{ file: specOfTokens, from: "sourceOf(token) > epoch", to: "token > epoch" }],
     expected: [unsharded]
   },
   {
@@ -59,5 +55,13 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: "src/shards/ShardDiff.ts", from: "...restored && { epoch: restored.epoch }", to: "...{}" }],
     spec: [{ file: "spec/Group.tla", from: "|-> epochOf(after.kv)", to: "|-> 0" }],
     expected: [sharded]
+  },
+  {
+    id: "EP7",
+    rule: "Epoch.Foreign",
+    title: "a lock takes its own latest token for a user's value",
+    edits: [{ file: rules, from: "sourceOf(Number(greatest)) > session", to: "Number(greatest) > session" }],
+    spec: [{ file: specOfTokens, from: "sourceOf(greatest) > session", to: "greatest > session" }],
+    expected: [{ model: "epochs", name: "NoTokenIsForeign" }]
   }
 ]

@@ -17,15 +17,12 @@ export type Checks = ReadonlyMap<WatchedKeys, boolean>
 export class View {
   /** The keys that commands have read but that are not fetched yet. Any result that used them is invalid. */
   readonly unseen = new Set<Bytes>()
-  /** Likewise, the keys that `constant` was asked for. */
-  readonly unseenConstants = new Set<Bytes>()
   /** Likewise, the watched keys that `isUnchanged` was asked for. */
   readonly unchecked = new Set<WatchedKeys>()
   readonly #seen: Seen
   readonly #checks: Checks
   /** The watched keys on which the result depends. */
   readonly #watched: Array<WatchedKeys> = []
-  readonly #constants: Seen
   readonly #hasExpiryTimes: boolean
   readonly #from = new Map<Bytes, string | null>()
   readonly #to = new Map<Bytes, string | null>()
@@ -36,10 +33,9 @@ export class View {
   #readsExpiryTimes: boolean
   #writtenBytes = 0
 
-  constructor(seen: Seen, hasExpiryTimes = false, constants: Seen = new Map(), checks: Checks = new Map()) {
+  constructor(seen: Seen, hasExpiryTimes = false, checks: Checks = new Map()) {
     this.#checks = checks
     this.#seen = seen
-    this.#constants = constants
     this.#hasExpiryTimes = hasExpiryTimes
     this.#readsExpiryTimes = hasExpiryTimes
   }
@@ -66,12 +62,6 @@ export class View {
     const value = seen !== null && this.#hasExpiryTimes ? lastingFrom(seen).value : seen
     this.#from.set(key, value)
     return value
-  }
-
-  /** The value of a key that does not change while the server runs. The operation is not conditional on it. */
-  constant(key: Bytes): string | null {
-    if (!this.#constants.has(key)) this.unseenConstants.add(key)
-    return this.#constants.get(key) ?? null
   }
 
   /** Whether none of the keys has changed since WATCH, nor by an earlier command on this view. */

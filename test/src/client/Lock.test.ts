@@ -11,8 +11,7 @@ import { makeClerk } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
 import type { Lock } from "../../../src/client/Lock.ts"
 import type { Servers } from "../../../src/client/Servers.ts"
-import { BeginEpoch, epochAt } from "../../../src/kv/Epochs.ts"
-import { counterKey, counters } from "../../../src/kv/Locks.ts"
+import { BeginEpoch, epochAt, tokenBase } from "../../../src/kv/Epochs.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { plans } from "./Plans.ts"
@@ -34,7 +33,7 @@ const outcome = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A
 
 const lease = 5_000
 const epoch = epochAt(Date.UTC(2026, 0, 1))
-const bytesOf = (text: string): string => Buffer.from(text).toString("latin1")
+const isRising = (tokens) => tokens.every((token, n) => token > (tokens[n - 1] ?? tokenBase))
 
 const newCluster = (): ScriptedServers => {
   const servers = new ScriptedServers()
@@ -53,8 +52,8 @@ describe("a lock", () => {
         expect(refused).toBe("Unavailable")
       }))
       for (const clerk of [other, one]) tokens.push((yield* Effect.scoped(lock(clerk, "l", { patience: 0 }))).token)
-      return [tokens, yield* one.get("l"), yield* one.get("l:token")]
-    }))).toEqual([[1, 2, 3], null, "3"])
+      return [isRising(tokens), yield* one.get("l"), (yield* one.get("l:token")) === `${tokens[2]}`]
+    }))).toEqual([true, null, true])
   })
 
   test("is held while its holder renews it, and is free within one lease after the renewals stop", () => {
@@ -68,8 +67,8 @@ describe("a lock", () => {
       // Nobody renews this one.
       yield* one.execute({ op: "swap", from: [], to: [["l", "7"], ["l:token", "7"]], lives: [["l", lease]] })
       const { token } = yield* Effect.scoped(lock(other, "l", { patience: lease + 1_000 }))
-      return [refused, token]
-    }))).toEqual(["Unavailable", 8])
+      return [refused, isRising([token])]
+    }))).toEqual(["Unavailable", true])
   })
 
   test("passes from a paused holder to another client; the old holder is then fenced and notified", () => {
@@ -86,7 +85,7 @@ describe("a lock", () => {
           const next = yield* Effect.scoped(Effect.gen(function*() {
             const { put, token } = yield* lock(other, "l", { patience: 0 })
             yield* put("k", "c")
-            return token
+            return token > held.token
           }))
           const tooLate = yield* outcome(held.put("k", "d"))
           const swapped = yield* outcome(held.swap([["k", "c"]], [["k", "e"]]))
@@ -95,7 +94,7 @@ describe("a lock", () => {
         }))
       }),
       servers
-    )).toEqual([undefined, 2, "LockLost", "LockLost", "c"])
+    )).toEqual([undefined, true, "LockLost", "LockLost", "c"])
   })
 
   test("guards a swap, which still fails if its own comparison fails", () => {
@@ -105,14 +104,82 @@ describe("a lock", () => {
     })))).toEqual([true, false])
   })
 
-  test("cannot be acquired if its token key holds something other than a token", () => {
-    expect(() =>
-      run(Effect.scoped(Effect.gen(function*() {
+  test.each(["x", "482913", "290000000000000", "999999999999999"])("spares a user's %s in its token key", (value) => {
+    expect(run(
+      Effect.scoped(Effect.gen(function*() {
         const clerk = yield* makeClerk()
-        yield* clerk.put("l:token", "x")
-        yield* lock(clerk, "l")
-      })))
-    ).toThrow("not done: l:token has a value that is no token")
+        yield* clerk.put("l:token", value)
+        return [(yield* Effect.flip(lock(clerk, "l"))).message, yield* clerk.get("l:token"), yield* clerk.get("l")]
+      })),
+      newCluster()
+    )).toEqual(["not done: l:token has a value that is no token", value, null])
+  })
+
+  test.each([
+    ["a flush", { op: "clear" }],
+    ["a delete of its keys", { op: "remove", keys: ["l", "l:token"] }],
+    ["a write to the epoch's key", { op: "swap", from: [], to: [["\0epochl", "1"], ["l", null]] }],
+    ["a write of an earlier token", { op: "swap", from: [], to: [["l:token", `${epoch + 1}`], ["l", null]] }]
+  ])("has a greater token after %s, and fences the former holder", (_, operation) => {
+    for (const [first, second] of [[false, false], [false, true], [true, false], [true, true]]) {
+      run(
+        Effect.scoped(Effect.gen(function*() {
+          const clerk = yield* makeClerk()
+          const anna = yield* lock(clerk, "l", { ephemeral: first })
+          yield* clerk.execute(operation)
+          const bob = yield* lock(clerk, "l", { ephemeral: second, patience: 0 })
+          expect(bob.token).toBeGreaterThan(anna.token)
+          expect([yield* outcome(bob.put("k", "bob")), yield* outcome(anna.put("k", "anna"))]).toEqual([
+            undefined,
+            "LockLost"
+          ])
+        })),
+        newCluster()
+      )
+    }
+  })
+
+  test.each([false, true])("drops a number that another holder has overtaken (token key: %s)", (hasTokenKey) => {
+    const servers = newCluster()
+    const tokens = []
+    run(
+      Effect.gen(function*() {
+        const [slow, other] = [yield* makeClerk(), yield* makeClerk()]
+        const take = (clerk, ephemeral) =>
+          Effect.scoped(Effect.map(lock(clerk, "l", { ephemeral, lease }), ({ token }) => tokens.push(token)))
+        yield* take(other, !hasTokenKey)
+        const overtaking = [Effect.andThen(other.execute({ op: "clear" }), take(other, true))]
+        yield* take(
+          { ...slow, draw: (key) => Effect.tap(slow.draw(key), () => overtaking.shift() ?? Effect.void) },
+          true
+        )
+      }),
+      servers
+    )
+    expect([tokens.length, isRising(tokens)]).toEqual([3, true])
+  })
+
+  test("follows the tokens of 0.10.0: a stored one, and one that a client has counted on", () => {
+    run(
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        for (const stored of [epoch + 500, tokenBase + epoch + 500]) {
+          yield* clerk.put("l:token", `${stored}`)
+          expect((yield* Effect.scoped(lock(clerk, "l"))).token).toBeGreaterThan(stored)
+        }
+      }),
+      newCluster()
+    )
+  })
+
+  test("leaves no ticket if its draw fails", () => {
+    expect(run(Effect.gen(function*() {
+      const clerk = yield* makeClerk()
+      const failed = yield* outcome(
+        Effect.scoped(lock({ ...clerk, draw: () => Effect.fail({ _tag: "Unavailable" }) }, "l"))
+      )
+      return [failed, yield* clerk.get("l")]
+    }))).toEqual(["Unavailable", null])
   })
 
   test("works if its keys are in several shards", () => {
@@ -128,95 +195,24 @@ describe("a lock", () => {
           Effect.flatMap(lock(clerk, "l"), ({ put, token }) => Effect.as(put(key, "a"), token))
         )
         const second = yield* Effect.scoped(lock(clerk, "l"))
-        return [first, second.token, yield* clerk.get(key)]
+        return [isRising([first, second.token]), yield* clerk.get(key)]
       }),
       servers
-    )).toEqual([1, 2, "a"])
+    )).toEqual([true, "a"])
   })
 })
 
 describe("an ephemeral lock", () => {
   const options = { ephemeral: true, lease, patience: 0 }
 
-  test("leaves only the shared counters, and is not refused because other names use its counter", () => {
-    const servers = new ScriptedServers()
-    const names = Array.from({ length: 100 }, (_, n) => `order:${n}`)
-    run(
-      Effect.flatMap(
-        makeClerk(),
-        (clerk) =>
-          Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)), { concurrency: "unbounded" })
-      ),
-      servers
-    )
-    expect(new Set(Table.keys(servers.kv.data))).toEqual(new Set(names.map(counterKey)))
-    expect(servers.kv.data.size).toBeLessThanOrEqual(counters)
-  })
-
-  test("has the counter that a server computes from the bytes of its name", () => {
+  test("leaves no key, and costs four entries, however many names are locked at the same time", () => {
     const servers = newCluster()
-    const names = ["order:42", "用户:张", "用户:李"]
-    run(
-      Effect.flatMap(
-        makeClerk(),
-        (clerk) => Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)))
-      ),
-      servers
-    )
-    expect(new Set(Table.keys(servers.kv.data))).toEqual(new Set(names.map(bytesOf).map(counterKey)))
-    expect(names.map(bytesOf).map(counterKey)).toEqual([47, 43, 5].map((n) => `lockstep:counter:${n}`))
-  })
-
-  test("has positive tokens, which an ordinary acquisition exceeds", () => {
-    const take = (clerk) =>
-      Effect.forEach([true, true, false], (ephemeral) => Effect.scoped(lock(clerk, "l", { ephemeral })))
-    expect(run(Effect.flatMap(makeClerk(), take), newCluster()).map(({ token }) => token))
-      .toEqual([epoch / 10 + 1, epoch / 10 + 2, epoch + 1])
-  })
-
-  test("costs at most five entries, however many names use its counter at the same time", () => {
-    const servers = newCluster()
-    const names = Array.from({ length: 9_000 }, (_, n) => `order:${n}`).filter((name) =>
-      counterKey(name) === counterKey("l")
-    )
-      .slice(0, 60)
+    const names = Array.from({ length: 60 }, (_, n) => `order:${n}`)
     const take = (clerk) =>
       Effect.forEach(names, (name) => Effect.scoped(lock(clerk, name, options)), { concurrency: "unbounded" })
-    const tokens = run(Effect.flatMap(makeClerk(), take), servers).map(({ token }) => token - epoch / 10)
-    expect(tokens.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, n) => n + 1))
-    const writes = servers.decided.filter(({ request }) => request.type === "command" && request.operation.op !== "get")
-    expect(writes.length).toBe(2 + 59 * 5)
-    expect([...Table.keys(servers.kv.data)]).toEqual([counterKey("l")])
-  })
-
-  test("gives up a token whose reservation has expired, because another holder has come between", () => {
-    const servers = newCluster()
-    const tokens = run(
-      Effect.gen(function*() {
-        const [slow, other] = [yield* makeClerk(), yield* makeClerk()]
-        const granted = []
-        const take = (clerk) =>
-          Effect.scoped(
-            Effect.map(lock(clerk, "l", { ...options, patience: lease }), ({ token }) => granted.push(token))
-          )
-        const interference = [
-          other.put(counterKey("l"), `${epoch / 10 + 1}`),
-          Effect.void,
-          Effect.void,
-          Effect.andThen(
-            Effect.sync(() => servers.script.push({ passes: 2 * lease })),
-            Effect.andThen(other.put("k", "v"), take(other))
-          )
-        ]
-        yield* take({
-          ...slow,
-          execute: (operation) => Effect.andThen(interference.shift() ?? Effect.void, slow.execute(operation))
-        })
-        return granted.map((token) => token - epoch / 10)
-      }),
-      servers
-    )
-    expect(tokens).toEqual([3, 4])
+    run(Effect.flatMap(makeClerk(), take), servers)
+    expect(Table.keys(servers.kv.data)).toEqual([])
+    expect(servers.decided.filter(({ request }) => request.operation?.op !== "get")).toHaveLength(1 + 4 * 60)
   })
 
   test("excludes a holder with a token of version 0.3.0, and follows it with a greater token", () => {
@@ -258,7 +254,7 @@ describe("an ephemeral lock", () => {
         }),
         isSharded ? Object.assign(new ShardedServers(4), { looks: true }) : new ScriptedServers()
       )
-      expect(tokens).toEqual([-99_999_999_999_999, -99_999_999_999_998, 1, 2])
+      expect([tokens.length, isRising(tokens)]).toEqual([4, true])
     }
   )
 
@@ -272,19 +268,11 @@ describe("an ephemeral lock", () => {
         const lost = [yield* Effect.scoped(lock(clerk, "l", options)), yield* Effect.scoped(lock(clerk, "l"))]
         servers.kv = BeginEpoch(backup, servers.decided.length, epoch + 5000)
         const { token } = yield* lock(clerk, "l", options)
-        expect(token).toBe(epoch / 10 + 501)
+        expect(isRising([...lost.map((each) => each.token), token])).toBe(true)
         for (const { put } of lost) expect(yield* outcome(put("k", "late"))).toBe("LockLost")
       })),
       servers
     )
-  })
-
-  test.each(["x", "99999999999999"])("is refused if its counter holds %s", (count) => {
-    const take = Effect.flatMap(
-      makeClerk(),
-      (clerk) => Effect.andThen(clerk.put(counterKey("l"), count), lock(clerk, "l", options))
-    )
-    expect(() => run(Effect.scoped(take))).toThrow(`${counterKey("l")} has a value that is no token`)
   })
 })
 

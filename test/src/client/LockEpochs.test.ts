@@ -6,11 +6,11 @@ import { expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
-import { BeginEpoch } from "../../../src/kv/Epochs.ts"
+import { BeginEpoch, tokenBase } from "../../../src/kv/Epochs.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
-/** Two reads of keys, a read of the epoch, the swap, and another read of the epoch. */
-const requests = 5
+/** Two reads of keys, the ticket, the draw, the swap, and a read of the epoch. */
+const requests = 6
 
 test.each([0, 1000])(
   "a lock's token is above the new epoch, whichever request the restore precedes (earlier epoch: %i)",
@@ -35,14 +35,15 @@ test.each([0, 1000])(
           servers.kv = backup
           const slow: Clerk = {
             ...clerk,
+            draw: (key) => counted(clerk.draw(key)),
             get: (key) => counted(clerk.get(key)),
             execute: (operation) => counted(clerk.execute(operation))
           }
           const held = yield* lock(slow, "l")
-          return [lost, held.token, yield* clerk.get("l")]
+          return [lost < tokenBase + 5000, held.token > tokenBase + 5000, (yield* clerk.get("l")) === `${held.token}`]
         }))
       )
-      expect(exit, `before request ${at}`).toEqual(Exit.succeed([earlier + 1, 5001, "5001"]))
+      expect(exit, `before request ${at}`).toEqual(Exit.succeed([true, true, true]))
     }
   }
 )

@@ -126,7 +126,7 @@ describe("lockstep/client and lockstep/clerk", () => {
   test("LockLost has the name of its class, and the lock's name in lock", () => {
     const error = new LockLost({ name: "report", token: 7 })
     expect([error.name, error.lock, error.token]).toEqual(["LockLost", "report", 7])
-    expect(String(error)).toBe("LockLost: not done: another client has taken the lock report since token 7")
+    expect(String(error)).toBe("LockLost: not done: the lock report is no longer held with token 7")
   })
 
   test("put, cas and swap clear the TTL of a key that they write, and append keeps it", async () => {

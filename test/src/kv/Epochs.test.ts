@@ -2,23 +2,22 @@
 import { expect, test } from "vitest"
 import {
   BeginEpoch,
-  Claims,
+  drawnFrom,
   epochAt,
   epochFrom,
   epochKey,
   epochOf,
+  isCurrent,
+  isForeign,
   readValue,
   restoredEntry,
-  sessionIdAt,
-  TakeAbove
+  sessionIdAt
 } from "../../../src/kv/Epochs.ts"
 import { valuesAt } from "../../../src/kv/Reads.ts"
 import { Execute, InitKV } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
-import { TakeFor, tokenKey } from "../../../src/kv/Locks.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
-import { execute } from "../../../src/kv/Map.ts"
-import { commandOf, entryOf, opening, storeAfter, withTtls } from "./states.ts"
+import { commandOf, entryOf, opening, withTtls } from "./states.ts"
 
 test("a stored key with the epoch's prefix reads as its value, before and after a restore", () => {
   const kv = { ...InitKV, data: Table.tableOf([["\0epochs", "mine"]]) }
@@ -47,20 +46,18 @@ test("a client takes an absent or malformed epoch for 0", () => {
   expect(["500", null, "x"].map(epochFrom)).toEqual([500, 0, 0])
 })
 
-test("a lock's next token is above both the epoch and its greatest token", () => {
-  for (const [greatest, token] of [["7", "501"], ["600", "601"]]) {
-    const { data } = storeAfter(
-      { op: "put", key: tokenKey("job"), value: greatest },
-      TakeAbove("job", greatest, 500, 9)
-    )
-    expect(Table.get(data, "job")).toBe(token)
-  }
+const epoch = epochAt(Date.UTC(2026, 0, 1))
+
+test("a token is current in the epoch of its draw only, also one that 0.10.0 has stored", () => {
+  for (const token of [drawnFrom(epoch + 1), epoch + 1, epoch / 10 + 1])
+    expect([isCurrent(token, epoch), isCurrent(token, epoch + 100)]).toEqual([true, false])
+  expect([isCurrent(-7, 0), isCurrent(7, 0), isCurrent(7, epoch), isCurrent(drawnFrom(epoch), epoch)])
+    .toEqual([true, true, false, false])
 })
 
-test("an owner that retries keeps its token, unless the token is from before the epoch", () => {
-  const { data } = storeAfter(TakeFor("job", "me", null, 9))
-  const tokens = (owner: string, epoch: number) =>
-    Claims("job", owner, "1", epoch, 9).filter(({ swap }) => execute(data, swap).response).map(({ token }) => token)
-  expect([tokens("me", 0), tokens("me", 500), tokens("other", 0), tokens("other", 500)]).toEqual([[1], [501], [], []])
-  expect(Claims("job", "me", null, 500, 9).map(({ token }) => token)).toEqual([501])
+test("a stored number is the user's if it is too short for the epoch, or far ahead of the counter", () => {
+  const own = [null, epoch + 1, epoch + 10 ** 9, drawnFrom(7), drawnFrom(epoch + 5), drawnFrom(epoch + 10 ** 9)]
+  const foreign = [482_913, epoch + 10 ** 11, drawnFrom(epoch + 10 ** 11), 10 ** 15 - 1]
+  expect([...own, ...foreign].filter((n) => isForeign(n && `${n}`, epoch + 6))).toEqual(foreign)
+  expect([isForeign("482913", 6), isForeign(`${epoch}`, 6)]).toEqual([false, true])
 })

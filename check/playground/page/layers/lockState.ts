@@ -1,5 +1,5 @@
 /** What the picture of a lock says, read from a run of a model of locks. */
-import type { LocksWorld } from "../../../models/kv/Locks.ts"
+import type { Holder, LocksWorld } from "../../../models/kv/Locks.ts"
 import type { ModelMoment } from "../../../models/scenarios/runner/ModelRun.ts"
 import { unlessThrown } from "../cluster/Engine.ts"
 import type { Engine } from "../cluster/Engine.ts"
@@ -39,8 +39,8 @@ export interface LockState {
 
 const worldOf = ({ world }: ModelMoment): LocksWorld => world.actors[0] as LocksWorld
 
-const tokenInWrite = ({ Guarded, lockKeys }: Engine, token: number): string | undefined =>
-  unlessThrown(() => Guarded(lockKeys["lock"]!, token, { op: "swap", from: [], to: [] }).from[0]?.[1], null)
+const tokenInWrite = ({ Guarded }: Engine, { fence, token }: Holder): string | undefined =>
+  unlessThrown(() => Guarded(fence, token, { op: "swap", from: [], to: [] }).from[0]?.[1], null)
     ?? undefined
 
 const clientOf = (engine: Engine, moment: ModelMoment, name: string): LockClient => {
@@ -59,7 +59,7 @@ const clientOf = (engine: Engine, moment: ModelMoment, name: string): LockClient
     write: hasWritten
       ? {
         value: Number(earlier.value[0]) + 1,
-        token: tokenInWrite(engine, earlier.token),
+        token: tokenInWrite(engine, earlier),
         isAccepted: world.writes > before.writes
       }
       : undefined

@@ -5,7 +5,7 @@ import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
-import { counterKey, ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
+import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
@@ -25,10 +25,10 @@ const vanishWithinMs = 30
 const thinkMs = 25
 const reconnectMs = 40
 const lockName = "lock"
-/** One lock is always ephemeral. The other becomes an ordinary one, as it does beside an older client. */
+/** One lock is always ephemeral. The other is acquired in both ways. */
 export const [ephemeralLock, mixedLock] = ["lock e", "lock m"]
 export const lockKeys: ReadonlyArray<string> = [lockName, ephemeralLock, mixedLock]
-  .flatMap((name) => [name, tokenKey(name), ownerKey(name), counterKey(name), `${name} data`])
+  .flatMap((name) => [name, tokenKey(name), ownerKey(name), `${name} data`])
 const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
 
 export class Clients {
@@ -117,6 +117,9 @@ export class Clients {
       return Effect.all([
         Effect.delay(this.withRedis((client) => client.lock(name, 30, isEphemeral())), chance.between(0, 150)),
         this.withLibrary((client) => client.lock(name, 300, chance.between(0, 80), isEphemeral())),
+        chance.percent(30)
+          ? this.withRedis((client) => client.deleteToken(chance.pick([lockName, mixedLock])))
+          : Effect.void,
         Effect.sleep(Math.min(end - this.#world.now, chance.between(400, 1000)))
       ], { concurrency: "unbounded", discard: true })
     })

@@ -6,7 +6,6 @@ import { makeClerk } from "../../../../src/client/Clerk.ts"
 import type { Clerk, ClerkError } from "../../../../src/client/Clerk.ts"
 import { lock } from "../../../../src/client/Lock.ts"
 import * as RemoteServers from "../../../../src/client/RemoteServers.ts"
-import { isEphemeral } from "../../../../src/kv/Locks.ts"
 import type { Said } from "../../../../src/kv/Map.ts"
 import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import { unknown } from "./History.ts"
@@ -117,7 +116,7 @@ export class LibraryClient {
       const wroteAt = world.now
       yield* put(`${name} data`, `${token}`)
       grant.wroteAt = wroteAt
-      world.happens(isEphemeral(token) ? "fencedWrites.ephemeral" : "fencedWrites")
+      world.happens(ephemeral ? "fencedWrites.ephemeral" : "fencedWrites")
     }).pipe(Effect.scoped, Effect.ignore)
   }
 }

@@ -54,7 +54,7 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
   ["H02c", "OutcomesAreTrue", [
     "The request of a2 is done, with configuration 1, but it has written nothing."
   ]],
-  ["LK2", "OneHolder", [
+  ["LK8", "OneHolder", [
     "c1 and c2 have the same token, 1."
   ]],
   ["LT8", "NeverBack", [

@@ -173,13 +173,19 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "LOCKSTEP.LOCK ignores EPHEMERAL",
     profile: "contention",
     properties: ["NothingIsLeft"],
-    edits: [edit("src/shell/resp/LockCommands.ts", "option !== undefined && greatest === null", "ttlMs < 0")]
+    edits: [edit("src/shell/resp/LockCommands.ts", "ephemeral: option !== undefined", "ephemeral: false")]
   },
   "lock-no-count": {
-    title: "an ephemeral lock does not advance its counter",
+    title: "LOCKSTEP.LOCK counts on from NAME:token, which a user can delete",
     profile: "contention",
     properties: ["NeverAgain"],
-    edits: [edit("src/kv/Locks.ts", ", [counter, `${countOf(token)}`]", "")]
+    edits: [
+      edit(
+        "src/shell/resp/LockCommands.ts",
+        "tokenFor(drawnFrom(session), greatest)",
+        "tokenFor(drawnFrom(1), greatest)"
+      )
+    ]
   },
   "keepttl-intents": {
     title: "a commit treats an absent key with KEEPTTL as expired",
@@ -259,7 +265,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "fencing tokens start again from the backup after a restore",
     profile: "restore",
     properties: ["NeverAgain"],
-    edits: [edit(epochs, "isToken(value) ? Number(value) : 0", "0")]
+    edits: [edit(epochs, "=> tokenBase + session", "=> tokenBase + 1 + session % 100")]
   },
   "stale-file": {
     title: "a backup includes only the groups in the administrator's cluster file",

@@ -355,12 +355,12 @@ describe("keys that end", () => {
 
 test("LOCKSTEP.LOCK: one has the lock, asked again too, and each holder has a greater token", () =>
   holdInTime([
-    ["LOCKSTEP.LOCK l a 1000", ":1"], ["GET l", "$1 | 1"], ["LOCKSTEP.LOCK l b 1000", "$-1"], 900, ["LOCKSTEP.LOCK l a 1000", ":1"], ["PTTL l", ":1000"], 900,
-    ["LOCKSTEP.LOCK l b 1000", "$-1"], 101, ["LOCKSTEP.LOCK l b 1000", ":2"], ["LOCKSTEP.LOCK l a 1000", "$-1"], ["DELEX l IFEQ 1", ":0"], ["DELEX l IFEQ 2", ":1"],
+    ["LOCKSTEP.LOCK l a 1000", ":300000000000001"], ["GET l", "$15 | 300000000000001"], ["LOCKSTEP.LOCK l b 1000", "$-1"], 900, ["LOCKSTEP.LOCK l a 1000", ":300000000000001"], ["PTTL l", ":1000"], 900,
+    ["LOCKSTEP.LOCK l b 1000", "$-1"], 101, ["LOCKSTEP.LOCK l b 1000", ":300000000000002"], ["LOCKSTEP.LOCK l a 1000", "$-1"], ["DELEX l IFEQ 300000000000001", ":0"], ["DELEX l IFEQ 300000000000002", ":1"],
     // Whoever takes it otherwise is somebody else, though the last owner hasn't been forgotten.
-    ["SET l x NX PX 500", "+OK"], ["LOCKSTEP.LOCK l b 1000", "$-1"], ["DEL l", ":1"], ["LOCKSTEP.LOCK l b 1000", ":3"], 1001, [String.raw`MGET l l:token "\x00ownerl"`, "*3 | $-1 | $1 | 3 | $-1"],
+    ["SET l x NX PX 500", "+OK"], ["LOCKSTEP.LOCK l b 1000", "$-1"], ["DEL l", ":1"], ["LOCKSTEP.LOCK l b 1000", ":300000000000003"], 1001, [String.raw`MGET l l:token "\x00ownerl"`, "*3 | $-1 | $15 | 300000000000003 | $-1"],
     // What is written with an old token is refused.
-    ["WATCH l:token", "+OK"], ["GET l:token", "$1 | 3"], ["MULTI", "+OK"], ["SET pages 1", "+QUEUED"], ["EXEC", "*1 | +OK"],
+    ["WATCH l:token", "+OK"], ["GET l:token", "$15 | 300000000000003"], ["MULTI", "+OK"], ["SET pages 1", "+QUEUED"], ["EXEC", "*1 | +OK"],
     ["LOCKSTEP.LOCK l a 0", "-ERR invalid expire time in 'lockstep.lock' command"], ["LOCKSTEP.LOCK l a x", "-ERR value is not an integer or out of range"],
     ["SET l:token x", "+OK"], ["LOCKSTEP.LOCK l a 5", "-ERR l:token has a value that is no token"]
   ]))

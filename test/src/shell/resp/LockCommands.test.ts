@@ -1,11 +1,12 @@
 // Goal: an ephemeral lock leaves no key, and its tokens grow into those of an ordinary lock. Method: a store in memory.
 import { expect, test } from "vitest"
-import { counterKey, ownerKey, tokenKey, tokenRange } from "../../../../src/kv/Locks.ts"
+import { tokenBase } from "../../../../src/kv/Epochs.ts"
+import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import { tagOf } from "../../../../src/shards/shardOf.ts"
 import { runDialogue } from "./dialogue.ts"
 
 const lock = (owner: string): string => `LOCKSTEP.LOCK l ${owner} 1000 ephemeral`
-const token = (count: number): string => `:${count - tokenRange}`
+const token = (count: number): string => `:${tokenBase + count}`
 
 test("an ephemeral lock is renewed and released like an ordinary one, and all its keys expire", () =>
   runDialogue([
@@ -15,14 +16,15 @@ test("an ephemeral lock is renewed and released like an ordinary one, and all it
     ["PEXPIRE l 100", ":1"],
     [lock("a"), token(1)],
     ["PTTL l", ":1000"],
-    [`DELEX l IFEQ ${1 - tokenRange}`, ":1"],
+    [`DELEX l IFEQ ${tokenBase + 1}`, ":1"],
     [lock("a"), token(2)],
     [String.raw`PTTL "\x00ownerl"`, ":1000"],
     ["DEL l l:token", ":1"],
-    ["LOCKSTEP.LOCK l b 1000", ":1"],
+    ["LOCKSTEP.LOCK l b 1000", token(3)],
     [lock("a"), "$-1"],
     ["DEL l", ":1"],
-    [lock("a"), ":2"]
+    [lock("a"), token(4)],
+    ["EXISTS l:token", ":1"]
   ]))
 
 test("an owner gets a new token in a new epoch", () =>
@@ -30,20 +32,39 @@ test("an owner gets a new token in a new epoch", () =>
     [lock("a"), token(1)],
     [String.raw`SET "\x00epochl" 5000`, "+OK"],
     [lock("b"), "$-1"],
-    [lock("a"), token(501)],
+    [lock("a"), token(2)],
     ["PTTL l", ":1000"]
   ]))
 
-test("a token is positive in a cluster with an epoch, and has one digit fewer than an ordinary one", () =>
+test("tokens grow across a flush, and an owner whose token key is gone gets a new token", () =>
   runDialogue([
-    [String.raw`SET "\x00epochl" 179000000000000`, "+OK"],
-    [lock("a"), ":17900000000001"],
-    [lock("a"), ":17900000000001"],
-    ["DEL l", ":1"],
-    ["LOCKSTEP.LOCK l a 1000", ":179000000000001"]
+    ["LOCKSTEP.LOCK l a 1000", token(1)],
+    ["FLUSHDB", "+OK"],
+    ["LOCKSTEP.LOCK l b 1000", token(2)],
+    ["DEL l:token", ":1"],
+    ["LOCKSTEP.LOCK l a 1000", "$-1"],
+    ["LOCKSTEP.LOCK l b 1000", token(3)],
+    ["LOCKSTEP.LOCK l b 1000", token(3)]
   ]))
 
-test.each([["an ordinary", "", ":1"], ["an ephemeral", " EPHEMERAL", token(1)]])(
+test("an owner finishes an acquisition that has left its ticket", () =>
+  runDialogue([
+    [String.raw`MSET l "ticket 7" "\x00ownerl" "ticket 7 a"`, "+OK"],
+    [lock("b"), "$-1"],
+    [lock("a"), token(1)]
+  ]))
+
+test.each([["ordinary", 179000000000005], ["ephemeral", 17900000000005]])(
+  "an %s token of 0.10.0 is renewed",
+  (kind, stored) =>
+    runDialogue([
+      [String.raw`MSET l ${stored} "\x00ownerl" "${stored} a" "\x00epochl" 179000000000000`, "+OK"],
+      ...kind === "ordinary" ? [[`SET l:token ${stored}`, "+OK"]] : [],
+      [lock("a"), `:${stored}`]
+    ])
+)
+
+test.each([["an ordinary", "", token(1)], ["an ephemeral", " EPHEMERAL", token(1)]])(
   "%s lock leaves the user's key NAME:owner alone",
   (_, option, first) =>
     runDialogue([
@@ -61,9 +82,13 @@ test("the owner's key has the lock's hash tag, and is no longer than the token's
   expect(ownerKey("l").length).toBeLessThanOrEqual(tokenKey("l").length)
 })
 
-test("another option and a foreign value in the counter are refused", () =>
+test("another option, a transaction and a user's value in the token key are refused", () =>
   runDialogue([
     ["LOCKSTEP.LOCK l a 1000 other", "-ERR syntax error"],
-    [`SET ${counterKey("l")} x`, "+OK"],
-    [lock("a"), `-ERR ${counterKey("l")} has a value that is no token`]
+    ["MULTI", "+OK"],
+    [lock("a"), "-ERR LOCKSTEP.LOCK can't be part of a transaction"],
+    ["DISCARD", "+OK"],
+    ["SET l:token 999999999999999", "+OK"],
+    [lock("a"), "-ERR l:token has a value that is no token"],
+    ["EXISTS l", ":0"]
   ]))

@@ -42,11 +42,13 @@ export class MemoryGateway {
     writtenBy: ({ reply }) => reply
   })
   #index = 0
+  #draws = 0
 
   constructor(before: (operation: Operation) => Effect.Effect<void, Refusal> = () => Effect.void) {
     const execute = (operation: Operation) => Effect.map(before(operation), () => this.execute(operation))
     this.service = Gateway.of({
       execute,
+      draw: (key) => Effect.map(before({ op: "get", key }), () => ++this.#draws),
       untrack: (id) => this.holds.release(id),
       read: (keys, _, mode = "linearizable") => holdOf(mode) !== undefined ? Effect.map(before({ op: "get", key: keys[0] }), () => {
         this.holds.open(holdOf(mode))

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { integer } from "../../../../src/wire/Resp.ts"
 
-test("a slow read of a constant leaves the later steps only the rest of the time", () => {
+test("a slow read leaves the later steps only the rest of the time", () => {
   let now = 0
   const ends = []
   const taking = (ms, timeoutMs, result) =>
@@ -19,12 +19,12 @@ test("a slow read of a constant leaves the later steps only the rest of the time
     execute: (_, timeoutMs) => taking(100, timeoutMs, true)
   }
   const run = (view) => {
-    view.set("k", `${view.constant("epoch")} ${view.get("k")}`)
+    view.set("k", view.get("k") ?? "v")
     return integer(1)
   }
   const commands = new OptimisticCommands({ gateway, now: () => now, commandTimeout: 1500 })
   expect(Effect.runSync(commands.take({ run, keys: [], weight: 0 }))).toEqual(integer(1))
-  expect(ends).toEqual([1500, 1500, 1500])
+  expect(ends).toEqual([1500, 1500])
 })
 
 /** Fibers start in the next turn of the event loop, so each step of the clock waits for that turn. */

@@ -7,7 +7,7 @@ import type { Gateway } from "../../../../src/client/Gateway.ts"
 import { runDialogue } from "./dialogue.ts"
 import { MemoryGateway, memoryReplica, testServer } from "./fakes.ts"
 
-test("an absent key with the prefix of epochs is absent, and locks still get tokens above the epoch", () => {
+test("an absent key with the prefix of epochs is absent", () => {
   const [store, replica] = [new MemoryGateway(), memoryReplica()]
   const plain = (keys: ReadonlyArray<string>) => keys.map((key) => readValue(BeginEpoch(store.kv, 1, 500), key))
   const read: Gateway["Service"]["read"] = (keys, patience, mode) =>
@@ -24,8 +24,7 @@ test("an absent key with the prefix of epochs is absent, and locks still get tok
       ["MULTI", "+OK"],
       [`APPEND ${key} mine`, "+QUEUED"],
       ["EXEC", "*1 | :4"],
-      [`GET ${key}`, "$4 | mine"],
-      ["LOCKSTEP.LOCK job owner 1000", ":501"]
+      [`GET ${key}`, "$4 | mine"]
     ],
     testServer({ ...store.service, read }, replica, {
       ...replica,
