@@ -6,7 +6,10 @@ import { execFileSync, spawnSync } from "../../../../check/tools/support/childPr
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 
 /** The release from which lastRelease.slow.test.ts upgrades. Each release replaces it (CONTRIBUTING.md). */
-export const lastRelease = { version: "0.9.3", commit: "6d6ce88d", protocolVersion: 2 } as const
+export const lastRelease = { version: "0.10.0", commit: "6f4185bc", protocolVersion: 3 } as const
+
+/** Release 0.9.3, the last one with an older protocol and older formats. */
+export const incompatibleRelease = "6d6ce88d"
 
 const withoutIntents = "dcf1bf7"
 export const root = join(import.meta.dirname, "../../../..")
@@ -46,6 +49,7 @@ export const lastReleaseFile = (commit: string, path: string): string => {
     "src",
     "check",
     "cli",
+    ...commit === lastRelease.commit ? ["entries"] : [],
     "examples/replica"
   ]
   const bundle = (cwd: string): void => {

@@ -21,15 +21,16 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Client } from "../../../../entries/client.ts"
 import type { KeyOperation, Response } from "../../../../src/kv/Map.ts"
+import { initialize } from "../../../../src/shell/identity/initializedMark.ts"
 import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { main } from "../../../support/Program.ts"
 import { seed } from "../../../support/seed.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-import { hasRelease, lastRelease, lastReleaseFile, root } from "./OlderRelease.ts"
+import { hasRelease, incompatibleRelease, lastRelease, lastReleaseFile, root } from "./OlderRelease.ts"
 import { RedisWriters } from "./RedisWriters.ts"
 import { administer } from "./restoreSteps.ts"
-import { joinGroups, layout, shards } from "./sharded.ts"
+import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
 
 const oldFile = (path: string): string => lastReleaseFile(lastRelease.commit, path)
 
@@ -40,6 +41,7 @@ const makeCluster = async (fields: object) => {
   const cluster = await ServedCluster.make(fields)
   onTestFinished(() => cluster.remove())
   const start = (id: string, command: ReadonlyArray<string>): void => {
+    initialize(cluster.folderOf(id))
     const server = new ServerProcess(id, command, `${cluster.folderOf(id)}.log`)
     cluster.processes[cluster.ids.indexOf(id)] = server
     server.start()
@@ -169,7 +171,7 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     for (const id of cluster.ids) expect(cluster.logOf(id)).not.toContain("the protocol differs")
   })
 
-  withHistory("keeps every write when one server at a time is upgraded, and both releases log a refusal", async () => {
+  withHistory("keeps every write when one server at a time is upgraded", async () => {
     const { cluster, serve, writers } = await usedCluster(isSharded)
     const [old, now] = [lastRelease.protocolVersion, protocolVersion]
     const remedy = "Stop all servers, then start the newer release of Lockstep"
@@ -198,11 +200,55 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     await expectAgreement(cluster)
   })
 
-  withHistory("refuses the old client library once that knows the cluster's name or sharding", async () => {
+  withHistory("issues only growing tokens while it rolls, and clients of both releases share a lock", async () => {
+    const { cluster, serve } = await makeCluster(isSharded ? layout : {})
+    for (const id of cluster.ids) serve(id, oldFile("joined/main.js"))
+    if (isSharded) await joinGroups(cluster)
+    const { connect } = await import(oldFile("entries/client.ts"))
+    const clients = [
+      connect({ servers: cluster.ids.map((id) => cluster.ports[id].clients), patience: 900_000 }),
+      cluster.client()
+    ]
+    onTestFinished(() => Promise.all(clients.map((client) => client.close())))
+    const tokens = []
+    let former
+    const takeTurns = async () => {
+      for (const client of [...clients, ...clients]) {
+        const lock = await client.lock("report", { lease: 600_000, patience: 900_000 })
+        await lock.put("holder", `${lock.token}`)
+        if (former !== undefined) await expect(former.put("holder", "late")).rejects.toMatchObject({ name: "LockLost" })
+        tokens.push((former = lock).token)
+        await lock.release()
+      }
+      // One server grants the lock, and each other renews it.
+      const replies = []
+      for (const id of cluster.ids) {
+        const ask = await redisAt(cluster, id)
+        await until(
+          `a token from ${id}`,
+          async () =>
+            /^:/.test(replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"]))
+        )
+      }
+      expect(new Set(replies).size).toBe(1)
+      tokens.push(Number(replies[0].slice(1)))
+      await clients[1].delete("report")
+    }
+    await takeTurns()
+    for (const [n, id] of cluster.ids.entries()) {
+      await stop(cluster.processes[n])
+      serve(id, main())
+      await takeTurns()
+    }
+    expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b))
+    await expectAgreement(cluster)
+  })
+
+  withHistory("refuses the client library of 0.9.3 once that knows the cluster's name or sharding", async () => {
     const { cluster } = await makeCluster({ ...isSharded ? layout : {}, cluster: "ours" })
     cluster.start()
     if (isSharded) await joinGroups(cluster)
-    const { connect } = await import(oldFile("src/client/index.ts"))
+    const { connect } = await import(lastReleaseFile(incompatibleRelease, "src/client/index.ts"))
     const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
     const old = connect({ servers, patience: 900_000, ...isSharded ? {} : { cluster: "ours" } })
     onTestFinished(old.close)
@@ -211,10 +257,10 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
 })
 
 describe("one group (needs the git history)", () => {
-  withHistory("gives right results to an old client library that names no cluster, beside today's", async () => {
+  withHistory("gives right results to the old client library, beside today's", async () => {
     const { cluster } = await makeCluster({})
     cluster.start()
-    const { connect } = await import(oldFile("src/client/index.ts"))
+    const { connect } = await import(oldFile("entries/client.ts"))
     const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
     const clients: ReadonlyArray<Client> = [connect({ servers, patience: 900_000 }), cluster.client()]
     const [old, today] = clients

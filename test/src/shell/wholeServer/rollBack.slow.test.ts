@@ -8,7 +8,7 @@ import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
-import { hasRelease, lastRelease, lastReleaseFile } from "./OlderRelease.ts"
+import { hasRelease, incompatibleRelease, lastReleaseFile } from "./OlderRelease.ts"
 import { joinGroups, layout, redisAt } from "./sharded.ts"
 
 const filesIn = (directory: string): Record<string, string> =>
@@ -19,12 +19,12 @@ const filesIn = (directory: string): Record<string, string> =>
 
 const cases = [["file", false], ["sqlite", false], ["file", true], ["sqlite", true]] as const
 
-test.skipIf(!hasRelease(lastRelease.commit)).each(cases)(
+test.skipIf(!hasRelease(incompatibleRelease)).each(cases)(
   "the last release refuses its own directory after an upgrade: storage %s, sharded %s (needs the git history)",
   async (storage, isSharded) => {
     const cluster = await ServedCluster.make({ ...isSharded && layout, commandTimeout: layout.commandTimeout, storage })
     const oldArguments = (id: string): Array<string> => {
-      const [program, data] = [lastReleaseFile(lastRelease.commit, "joined/main.js"), cluster.folderOf(id)]
+      const [program, data] = [lastReleaseFile(incompatibleRelease, "joined/main.js"), cluster.folderOf(id)]
       return [program, "serve", "--cluster", `${data}.json`, "--id", id, "--data", data]
     }
     const old = cluster.ids.map((id) =>
@@ -51,7 +51,7 @@ test.skipIf(!hasRelease(lastRelease.commit)).each(cases)(
   }
 )
 
-test.skipIf(!hasRelease(lastRelease.commit)).each([false, true])(
+test.skipIf(!hasRelease(incompatibleRelease)).each([false, true])(
   "the last release refuses a backup of this version, and writes nothing: sharded %s (needs the git history)",
   async (isSharded) => {
     const cluster = await ServedCluster.make({ ...isSharded && layout, commandTimeout: layout.commandTimeout })
@@ -63,7 +63,7 @@ test.skipIf(!hasRelease(lastRelease.commit)).each([false, true])(
     await until("a backup", async () => (await cluster.admin("backup", backup)).code === 0)
     await cluster.killAll()
 
-    const program = lastReleaseFile(lastRelease.commit, "joined/main.js")
+    const program = lastReleaseFile(incompatibleRelease, "joined/main.js")
     const args = [program, "restore", backup, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data]
     const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" })
     expect(stderr).toMatch(/the file has format \d; this version reads formats/)

@@ -4,14 +4,12 @@ import { expect, onTestFinished, test } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
-import { hasRelease, lastReleaseFile } from "./OlderRelease.ts"
+import { hasRelease, incompatibleRelease, lastReleaseFile } from "./OlderRelease.ts"
 import { joinGroups, layout, redisAt, valuesIn } from "./sharded.ts"
-
-const release = "6d6ce88d"
 
 const locks = [["order:42"], ["{order:43}"], ["order:44", "EPHEMERAL"]]
 
-test.skipIf(!hasRelease(release)).each([["without", false], ["with", true]])(
+test.skipIf(!hasRelease(incompatibleRelease)).each([["without", false], ["with", true]])(
   "a lock of 0.9.3 excludes others after the upgrade, %s shards (needs the git history)",
   async (_, isSharded) => {
     const cluster = await ServedCluster.make(isSharded ? layout : { commandTimeout: layout.commandTimeout })
@@ -25,7 +23,7 @@ test.skipIf(!hasRelease(release)).each([["without", false], ["with", true]])(
       cluster.start()
       return redisAt(cluster, "s1")
     }
-    let ask = await serve(lastReleaseFile(release, "joined/main.js"))
+    let ask = await serve(lastReleaseFile(incompatibleRelease, "joined/main.js"))
     if (isSharded) await joinGroups(cluster)
     const lock = ([name, ...option], owner) => ask(["LOCKSTEP.LOCK", name, owner, "3600000", ...option])
     const tokenIn = (reply) => Number(/^:(\d+)/.exec(reply)[1])
