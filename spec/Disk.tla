@@ -25,6 +25,7 @@ InitDisk ==
    trimmed      |-> 0,          \* the last segment that is removed
    named        |-> 1,          \* so many segments have durable names: the folder has been synced since
    synced       |-> 0,          \* so many frames of the last segment are durable, and all of the others
+   sealed       |-> FALSE,      \* an empty frame follows the last frame of the last segment; it may not be durable
    \* What goes before segment `first`. A new one is written beside it, synced, and renamed.
    checkpoint   |-> [records |-> <<>>, first |-> 1],    \* durable
    renamed      |-> [records |-> <<>>, first |-> 1]]    \* what is read; a power cut may take it back
@@ -37,10 +38,10 @@ Front(s) == SubSeq(s, 1, Len(s) - 1)
 RECURSIVE Flatten(_)
 Flatten(sequences) == IF sequences = <<>> THEN <<>> ELSE Head(sequences) \o Flatten(Tail(sequences))
 
-\* Without the torn tail of the last segment, if it has one.
+\* Without the torn tail of the last segment, if it has one. A sealed frame is no tail.
 Mended(d) ==
   LET frames == Last(d.segments)
-  IN IF frames # <<>> /\ Last(frames) = Torn THEN [d EXCEPT !.segments = Front(@) \o <<Front(frames)>>] ELSE d
+  IN IF frames # <<>> /\ Last(frames) = Torn /\ ~ d.sealed THEN [d EXCEPT !.segments = Front(@) \o <<Front(frames)>>] ELSE d
 
 \* The frames that go after the checkpoint, in order.
 Frames(d) == Flatten(SubSeq(d.segments, d.renamed.first, Len(d.segments)))
@@ -71,18 +72,23 @@ Save(d) ==
   IF d.status # "up" THEN {}
   ELSE {[d EXCEPT !.saved = @ + 1, !.memory = Append(@, d.saved + 1)]}
 
-\* Appends a frame to the last segment.
-Put(d, frame) == [d EXCEPT !.segments = Front(@) \o <<Append(Last(@), frame)>>]
+\* Appends a frame to the last segment, over the seal.
+Put(d, frame) == [d EXCEPT !.segments = Front(@) \o <<Append(Last(@), frame)>>, !.sealed = FALSE]
 
 \* Some of the records that wait are written as one commit.
 Write(d) ==
   IF ~ Idle(d) THEN {}
   ELSE {Put(d, SubSeq(d.memory, Len(Read(d)) + 1, n)) : n \in Len(Read(d)) + 1 .. Len(d.memory)}
 
-\* The commit is durable, and only now acknowledged.
+\* The commit is durable.
 Sync(d) ==
   IF d.status # "up" \/ d.synced = Len(Last(d.segments)) THEN {}
-  ELSE {[d EXCEPT !.synced = Len(Last(d.segments)), !.acknowledged = Len(Read(d))]}
+  ELSE {[d EXCEPT !.synced = Len(Last(d.segments))]}
+
+\* An empty frame behind the commit shows that its sync has ended. Only now is the commit acknowledged.
+Seal(d) ==
+  IF ~ Idle(d) \/ d.sealed \/ Last(d.segments) = <<>> THEN {}
+  ELSE {[d EXCEPT !.sealed = TRUE, !.acknowledged = Len(Read(d))]}
 
 \* The disk takes only a part of a commit (it is full): nobody knows what is durable, so the server stops for ever.
 WriteFails(d) ==
@@ -95,7 +101,7 @@ SyncFails(d) ==
 \* A new file, renamed to be the last segment.
 NewSegment(d) ==
   IF d.status # "up" \/ Durable(d) # d \/ (Idle(d) /\ Last(d.segments) = <<>>) THEN {}
-  ELSE {[d EXCEPT !.segments = Append(@, <<>>), !.synced = 0]}
+  ELSE {[d EXCEPT !.segments = Append(@, <<>>), !.synced = 0, !.sealed = FALSE]}
 
 \* A new checkpoint takes the old one's name. It makes the segments so far superfluous.
 Compact(d) ==
@@ -106,7 +112,8 @@ Compact(d) ==
 \* What nobody will ever read again doesn't count.
 Forget(d) ==
   [d EXCEPT !.segments = [n \in DOMAIN @ |-> IF n < d.checkpoint.first THEN <<>> ELSE @[n]],
-            !.synced = IF Len(d.segments) < d.checkpoint.first THEN 0 ELSE @]
+            !.synced = IF Len(d.segments) < d.checkpoint.first THEN 0 ELSE @,
+            !.sealed = @ /\ Len(d.segments) >= d.checkpoint.first]
 
 \* Names are durable, and only now what they name is acknowledged.
 SyncFolder(d) ==
@@ -133,20 +140,28 @@ Survivors(d) ==
   IN {SubSeq(d.segments, 1, n) : n \in d.named .. Len(d.segments) - 1}
      \cup {cut(k) : k \in d.synced .. frames} \cup {torn(k) : k \in d.synced .. frames - 1}
 
+\* Whether these survivors are sealed: a power cut may lose a seal, or leave one that the next commit had overwritten.
+SurvivingSeals(d, segments) ==
+  IF /\ Last(segments) # <<>>
+     /\ d.sealed \/ Len(segments) < Len(d.segments) \/ (Len(Last(segments)) = d.synced /\ d.synced < Len(Last(d.segments)))
+  THEN BOOLEAN ELSE {FALSE}
+
 \* The power fails. What is left is durable. (Removed segments may come back.)
 PowerCut(d) ==
-  IF d.status = "refused" \/ (d.status = "down" /\ Durable(d) = d) THEN {}
-  ELSE {Forget([d EXCEPT !.status = "down", !.segments = segments, !.named = Len(segments),
-                         !.synced = Len(Last(segments)), !.checkpoint = c, !.renamed = c, !.trimmed = n]) :
-          segments \in Survivors(d), c \in {d.checkpoint, d.renamed}, n \in 0 .. d.trimmed}
+  IF d.status = "refused" \/ (d.status = "down" /\ Durable(d) = d /\ ~ (d.sealed /\ Sound(d))) THEN {}
+  ELSE UNION {{Forget([d EXCEPT !.status = "down", !.segments = segments, !.named = Len(segments), !.sealed = sealed,
+                                !.synced = Len(Last(segments)), !.checkpoint = c, !.renamed = c, !.trimmed = n]) :
+                 sealed \in SurvivingSeals(d, segments), c \in {d.checkpoint, d.renamed}, n \in 0 .. d.trimmed} :
+                segments \in Survivors(d)}
 
-\* A bit flips, in a frame that something follows. (Of the last one nobody could tell that it was whole once.)
+\* A bit flips, in a frame that something follows, if only a seal, which is durable by then. (Of an unsealed last frame
+\* nobody could tell that it was whole once.)
 Damage(d) ==
   IF d.status # "down" \/ Durable(d) # d THEN {}
   ELSE {[d EXCEPT !.segments[p[1]] = [@ EXCEPT ![p[2]] = Torn]] :
           p \in {q \in (d.renamed.first .. Len(d.segments)) \X (1 .. d.saved) :
                    /\ q[2] <= Len(d.segments[q[1]])
-                   /\ q[1] < Len(d.segments) \/ (q[2] < Len(Last(d.segments)) /\ Last(d.segments)[q[2] + 1] # Torn)}}
+                   /\ q[1] < Len(d.segments) \/ d.sealed \/ (q[2] < Len(Last(d.segments)) /\ Last(d.segments)[q[2] + 1] # Torn)}}
 
 \* The server starts with what it reads, and makes that durable before it believes it; or it won't start.
 Recover(d) ==
@@ -164,6 +179,7 @@ Take(disks, budget) ==
 SaveAction       == TRUE /\ Take(Save(disk), "saves")
 WriteAction      == disk' \in Write(disk) /\ UNCHANGED left
 SyncAction       == disk' \in Sync(disk) /\ UNCHANGED left
+SealAction       == disk' \in Seal(disk) /\ UNCHANGED left
 WriteFailsAction == TRUE /\ Take(WriteFails(disk), "fails")
 SyncFailsAction  == TRUE /\ Take(SyncFails(disk), "fails")
 NewSegmentAction == TRUE /\ Take(NewSegment(disk), "segments")
@@ -182,6 +198,7 @@ Next ==
   \/ SaveAction
   \/ WriteAction
   \/ SyncAction
+  \/ SealAction
   \/ WriteFailsAction
   \/ SyncFailsAction
   \/ NewSegmentAction

@@ -26,6 +26,7 @@ export const diskExplainer: Explainer<Disk> = {
     ...disk.segments.map((frames, n) =>
       `Segment ${n + 1} ${n < disk.trimmed ? "is deleted" : `has ${listed(frames.map(frameText), "no frame")}`}`
     ),
+    ...disk.sealed ? ["An empty frame seals the last segment"] : [],
     `The checkpoint has ${records(disk.renamed.records)}, and segment ${disk.renamed.first} follows it`,
     `The durable part of the disk has ${records(Read(Durable(disk)))}`
   ],

@@ -27,6 +27,7 @@ export interface Disk {
   readonly trimmed: number
   readonly named: number
   readonly synced: number
+  readonly sealed: boolean
   readonly checkpoint: Checkpoint
   readonly renamed: Checkpoint
 }
@@ -44,6 +45,7 @@ export const InitDisk: Disk = {
   trimmed: 0,
   named: 1,
   synced: 0,
+  sealed: false,
   checkpoint: { records: [], first: 1 },
   renamed: { records: [], first: 1 }
 }
@@ -60,8 +62,8 @@ const range = (from: number, to: number): ReadonlyArray<number> => Array.from({ 
 export const IsPrefix = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): boolean =>
   a.length <= b.length && a.every((record, k) => record === b[k])
 
-/** Without the torn tail of the last segment, if it has one. */
-export const Mended = (d: Disk): Disk => isTorn(last(d).at(-1)) ? withLast(d, last(d).slice(0, -1)) : d
+/** Without the torn tail of the last segment, if it has one. A sealed frame is no tail. */
+export const Mended = (d: Disk): Disk => isTorn(last(d).at(-1)) && !d.sealed ? withLast(d, last(d).slice(0, -1)) : d
 
 /** The frames that go after the checkpoint, in order. */
 export const Frames = (d: Disk): ReadonlyArray<Frame> => d.segments.slice(d.renamed.first - 1).flat()
@@ -92,8 +94,8 @@ export const Idle = (d: Disk): boolean => d.status === "up" && isDurable(d) && d
 export const Save = (d: Disk): ReadonlyArray<Disk> =>
   d.status !== "up" ? [] : [{ ...d, saved: d.saved + 1, memory: [...d.memory, d.saved + 1] }]
 
-/** Appends a frame to the last segment. */
-export const Put = (d: Disk, frame: Frame): Disk => withLast(d, [...last(d), frame])
+/** Appends a frame to the last segment, over the seal. */
+export const Put = (d: Disk, frame: Frame): Disk => ({ ...withLast(d, [...last(d), frame]), sealed: false })
 
 /** Some of the records that wait are written as one commit. */
 export const Write = (d: Disk): ReadonlyArray<Disk> => {
@@ -102,11 +104,15 @@ export const Write = (d: Disk): ReadonlyArray<Disk> => {
   return range(written + 1, d.memory.length).map((n) => Put(d, d.memory.slice(written, n)))
 }
 
-/** The commit is durable, and only now acknowledged. */
+/** The commit is durable. */
 export const Sync = (d: Disk): ReadonlyArray<Disk> =>
   d.status !== "up" || d.synced === last(d).length
     ? []
-    : [{ ...d, synced: last(d).length, acknowledged: Read(d).length }]
+    : [{ ...d, synced: last(d).length }]
+
+/** An empty frame behind the commit shows that its sync has ended. Only now is the commit acknowledged. */
+export const Seal = (d: Disk): ReadonlyArray<Disk> =>
+  !Idle(d) || d.sealed || last(d).length === 0 ? [] : [{ ...d, sealed: true, acknowledged: Read(d).length }]
 
 /** The disk takes only a part of a commit (it is full): nobody knows what is durable, so the server stops for ever. */
 export const WriteFails = (d: Disk): ReadonlyArray<Disk> =>
@@ -119,7 +125,7 @@ export const SyncFails = (d: Disk): ReadonlyArray<Disk> => d.status !== "up" ? [
 export const NewSegment = (d: Disk): ReadonlyArray<Disk> =>
   d.status !== "up" || !isDurable(d) || (Idle(d) && last(d).length === 0)
     ? []
-    : [{ ...d, segments: [...d.segments, []], synced: 0 }]
+    : [{ ...d, segments: [...d.segments, []], synced: 0, sealed: false }]
 
 /** A new checkpoint takes the old one's name. It makes the segments so far superfluous. */
 export const Compact = (d: Disk): ReadonlyArray<Disk> =>
@@ -134,7 +140,8 @@ export const Compact = (d: Disk): ReadonlyArray<Disk> =>
 export const Forget = (d: Disk): Disk => ({
   ...d,
   segments: d.segments.map((segment, n) => n + 1 < d.checkpoint.first ? [] : segment),
-  synced: d.segments.length < d.checkpoint.first ? 0 : d.synced
+  synced: d.segments.length < d.checkpoint.first ? 0 : d.synced,
+  sealed: d.sealed && d.segments.length >= d.checkpoint.first
 })
 
 /** Names are durable, and only now what they name is acknowledged. */
@@ -168,34 +175,47 @@ export const Survivors = (d: Disk): ReadonlyArray<ReadonlyArray<Segment>> => {
   ]
 }
 
+/** Whether these survivors are sealed: a power cut may lose a seal, or leave one that the next commit had overwritten. */
+export const SurvivingSeals = (d: Disk, segments: ReadonlyArray<Segment>): ReadonlyArray<boolean> => {
+  const frames = segments.at(-1)!.length
+  const wasOverwritten = segments.length < d.segments.length || (frames === d.synced && d.synced < last(d).length)
+  return frames > 0 && (d.sealed || wasOverwritten) ? [false, true] : [false]
+}
+
 /** The power fails. What is left is durable. (Removed segments may come back.) */
 export const PowerCut = (d: Disk): ReadonlyArray<Disk> => {
-  if (d.status === "refused" || (d.status === "down" && isDurable(d))) return []
+  if (d.status === "refused" || (d.status === "down" && isDurable(d) && !(d.sealed && Sound(d)))) return []
   const checkpoints = isDeepStrictEqual(d.checkpoint, d.renamed) ? [d.checkpoint] : [d.checkpoint, d.renamed]
   return Survivors(d).flatMap((segments) =>
     checkpoints.flatMap((c) =>
-      range(0, d.trimmed).map((n) =>
-        Forget({
-          ...d,
-          status: "down",
-          segments,
-          named: segments.length,
-          synced: segments.at(-1)!.length,
-          checkpoint: c,
-          renamed: c,
-          trimmed: n
-        })
+      range(0, d.trimmed).flatMap((n) =>
+        SurvivingSeals(d, segments).map((sealed) =>
+          Forget({
+            ...d,
+            status: "down",
+            segments,
+            named: segments.length,
+            synced: segments.at(-1)!.length,
+            sealed,
+            checkpoint: c,
+            renamed: c,
+            trimmed: n
+          })
+        )
       )
     )
   )
 }
 
-/** A bit flips, in a frame that something follows. (Of the last one nobody could tell that it was whole once.) */
+/**
+ * A bit flips, in a frame that something follows, if only a seal, which is durable by then. (Of an unsealed last frame
+ * nobody could tell that it was whole once.)
+ */
 export const Damage = (d: Disk): ReadonlyArray<Disk> => {
   if (d.status !== "down" || !isDurable(d)) return []
   return d.segments.flatMap((segment, n) =>
     segment.flatMap((_, k): ReadonlyArray<Disk> => {
-      const follows = n < d.segments.length - 1 || (k + 1 < segment.length && !isTorn(segment[k + 1]))
+      const follows = n < d.segments.length - 1 || d.sealed || (k + 1 < segment.length && !isTorn(segment[k + 1]))
       if (n + 1 < d.renamed.first || !follows) return []
       return [{ ...d, segments: d.segments.with(n, segment.with(k, Torn)) }]
     })
@@ -239,6 +259,7 @@ export const DiskActions: ReadonlyArray<{
   { name: "SaveAction", spends: "saves", outcomes: Save },
   { name: "WriteAction", outcomes: Write },
   { name: "SyncAction", outcomes: Sync },
+  { name: "SealAction", outcomes: Seal },
   { name: "WriteFailsAction", spends: "fails", outcomes: WriteFails },
   { name: "SyncFailsAction", spends: "fails", outcomes: SyncFails },
   { name: "NewSegmentAction", spends: "segments", outcomes: NewSegment },

@@ -43,7 +43,8 @@ export type Counts = Record<string, number>
 
 /** The least of each that a run must have on average: about half of what it has. */
 const gates: Counts = {
-  operations: 20, powerCuts: 0.8, kills: 0.8, closed: 0.35, unacknowledgedLost: 0.5, unacknowledgedKept: 0.11, refused: 0.11
+  operations: 20, powerCuts: 0.8, kills: 0.8, closed: 0.35, unacknowledgedLost: 0.5, unacknowledgedKept: 0.11, refused: 0.11,
+  lastCommitsDamaged: 0.07
 }
 
 /** What happened too rarely for the runs to say something, in words. */
@@ -97,9 +98,9 @@ const once = <A>(compute: (d: Disk) => A): (d: Disk) => A => {
 
 /** What tells one state of the specification from another on the disk itself: a torn tail is as good as none. */
 const seenOf = once((d) => {
-  const { checkpoint, named, renamed, saved, segments, status, trimmed } = Mended(d)
+  const { checkpoint, named, renamed, saved, sealed, segments, status, trimmed } = Mended(d)
   const synced = Math.min(d.synced, segments.at(-1)!.length)
-  return JSON.stringify({ status, saved, checkpoint, renamed, segments, named, synced, trimmed })
+  return JSON.stringify({ status, saved, checkpoint, renamed, segments, named, synced, sealed, trimmed })
 })
 
 const textOf = once((d) => JSON.stringify(d))
@@ -107,8 +108,8 @@ const textOf = once((d) => JSON.stringify(d))
 const actions = new Map(DiskActions.map(({ name, outcomes }) => [name, once(outcomes)]))
 
 /** What a server does to its disk while it runs, and what it may do when it starts, after Recover. */
-const running = ["WriteAction", "SyncAction", "NewSegmentAction", "CompactAction", "SyncFolderAction", "TrimAction"]
-const starting = ["NewSegmentAction", "SyncFolderAction", "TrimAction"]
+const running = ["WriteAction", "SyncAction", "SealAction", "NewSegmentAction", "CompactAction", "SyncFolderAction", "TrimAction"]
+const starting = ["SealAction", "NewSegmentAction", "SyncFolderAction", "TrimAction"]
 
 class RefinementRun {
   readonly #choose: Choose
@@ -192,7 +193,7 @@ class RefinementRun {
   #observe(phase: string): void {
     if (phase === "running") this.#follow(running, 1, "up")
     else {
-      this.#follow(["WriteFailsAction", "SyncFailsAction", "SyncAction", "SyncFolderAction"], 1, undefined)
+      this.#follow(["WriteFailsAction", "SyncFailsAction", "SyncAction", "SealAction", "SyncFolderAction"], 1, undefined)
       this.#follow(["SyncFailsAction"], 1, "stopped")
     }
   }
@@ -298,6 +299,7 @@ class RefinementRun {
     if (k < 0 || !this.#disk.files.includes(name)) return false
     const bytes = this.#disk.get(name)
     const { at, text } = payloads(bytes, n + 1).filter((payload) => payload.text !== "[]")[k]!
+    if (n === whole.segments.length - 1 && k === whole.segments[n]!.length - 1) this.#count("lastCommitsDamaged")
     // As often in the frame's header as in all of it.
     bytes[at + this.#choose(this.#choose(2) === 0 ? 12 : 12 + text!.length)]! ^= 1 << this.#choose(8)
     this.#disk.put(name, bytes)
@@ -349,10 +351,15 @@ class RefinementRun {
     const count = Math.max(1, first - 1, ...now.segments.keys())
     const numbers = Array.from({ length: count }, (_, k) => k + 1)
     const named = Math.max(1, first - 1, ...durable.segments.keys())
+    const segments = numbers.map((n) => n < first ? [] : now.segments.get(n) ?? [])
+    const commits = segments.at(-1)!.filter((frame) => frame !== Torn)
+    const sealed = commits.length > 0
+      && payloads(this.#disk.get(`log-${count}`), count).findLast(({ text }) => text !== undefined)!.text === "[]"
     return {
       checkpoint: durable.checkpoint,
       renamed: now.checkpoint,
-      segments: numbers.map((n) => n < first ? [] : now.segments.get(n) ?? []),
+      segments: segments.with(-1, commits),
+      sealed,
       named,
       synced: count < first || named < count ? 0 : durable.segments.get(count)?.filter((frame) => frame !== Torn).length ?? 0,
       trimmed: Math.max(0, ...numbers.filter((n) => n < now.checkpoint.first && !now.segments.has(n)))

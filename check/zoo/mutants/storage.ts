@@ -11,6 +11,7 @@ const mutant = (id: string, title: string, file: string, from: string, to: strin
 })
 
 const syncOfCommit = "  yield* disk.sync(name)\n"
+const seal = "  if (!settled) yield* disk.write(name, end, frame(at, end, empty))\n"
 const writeOfCommit = "disk.write(name, offset, frame(file, offset, payload))"
 
 export const storageMutants: ReadonlyArray<Mutant> = [
@@ -45,13 +46,13 @@ export const storageMutants: ReadonlyArray<Mutant> = [
     "  yield* disk.sync(segment(last.number))\n",
     ""
   ),
-  mutant("P22", "a segment keeps its preallocated space when the next segment starts", fileLog, "  yield* disk.truncate(segment(number), end)\n", ""),
+  mutant("P22", "a segment keeps its preallocated space when the next segment starts", fileLog, "  yield* disk.truncate(segment(number), settled ? end : end + sealLength)\n", ""),
   mutant(
     "P23",
     "recovery does not repeat a truncation whose fsync failed",
     fileLog,
-    "{ blank, end, number }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  yield* disk.truncate(segment(number), end)\n  yield* disk.sync(segment(number))\n",
-    "{ blank, end, length, number }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  if (end < length) {\n    yield* disk.truncate(segment(number), end)\n    yield* disk.sync(segment(number))\n  }\n"
+    "{ blank, end, number, settled }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  yield* disk.truncate(segment(number), settled ? end : end + sealLength)\n  yield* disk.sync(segment(number))\n",
+    "{ blank, end, length, number, settled }: Open) {\n  if (blank) return yield* newSegment(disk, number)\n  if (end < length) {\n    yield* disk.truncate(segment(number), settled ? end : end + sealLength)\n    yield* disk.sync(segment(number))\n  }\n"
   ),
   mutant(
     "P24",
@@ -60,5 +61,7 @@ export const storageMutants: ReadonlyArray<Mutant> = [
     "  for (const name of names) if (name.endsWith(\".new\")) yield* disk.remove(name)\n  last ??= yield* newSegment(disk, first)\n",
     "  last ??= yield* newSegment(disk, first)\n  for (const name of names) if (name.endsWith(\".new\")) yield* disk.remove(name)\n"
   ),
-  mutant("P25", "a record's checksum omits the salt of its file", frame, "checked.set([number, salt, offset, length, sum])", "checked.set([number, 0, offset, length, sum])")
+  mutant("P25", "a record's checksum omits the salt of its file", frame, "checked.set([number, salt, offset, length, sum])", "checked.set([number, 0, offset, length, sum])"),
+  mutant("P26", "a write is acknowledged without a seal, so its corruption passes for a torn write", fileLog, seal, ""),
+  mutant("P27", "a write is sealed before its fsync, so a torn write passes for corruption", fileLog, syncOfCommit + seal, seal + syncOfCommit)
 ]

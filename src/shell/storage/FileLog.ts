@@ -4,7 +4,8 @@
  *
  * A commit is written only after the one before was synced. So a damaged frame with a whole one after it was durable
  * once, and its damage is an error. With nothing after it, it may be what a crash has left of a commit that nobody was
- * told of, and is cut. Whoever opens or closes the log adds an empty frame: only until then is there such a doubt.
+ * told of, and is cut. So an empty frame, the seal, is written behind each commit once that is synced. The seal has no sync
+ * of its own, and the next commit overwrites it. Opening or closing the log makes it durable.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -22,6 +23,7 @@ import {
   fileHeader,
   fileHeaderLength,
   frame,
+  frameHeaderLength,
   framesOf,
   headerFault,
   version,
@@ -54,7 +56,7 @@ const number = (name: string): number => Number(/^log-([1-9][0-9]*)$/.exec(name)
 interface Open extends FileId {
   /** Where the next frame goes. */
   readonly end: number
-  /** The file's length. From `end` to there it has zeros. */
+  /** The file's length. From `end` to there it has zeros, after the seal unless it is settled. */
   readonly length: number
   /** Whether the last frame is an empty one, or there is none. */
   readonly settled: boolean
@@ -63,6 +65,7 @@ interface Open extends FileId {
 }
 
 const empty = packRecords([])
+const sealLength = frameHeaderLength + empty.length
 
 const openLog = Effect.fnUntraced(function*(disk: Disk, longest: number): Effect.fn.Return<
   Backend,
@@ -108,11 +111,13 @@ const append = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Open, StorageError> {
   const name = segment(at.number)
   const end = yield* writeFrame(disk, name, at, at.end, payload)
-  const more = end > at.length && payload.length < ahead.length ? ahead.length : 0
+  const settled = payload === empty
+  const used = settled ? end : end + sealLength
+  const more = used > at.length && payload.length < ahead.length ? ahead.length : 0
   if (more > 0) yield* disk.write(name, end, ahead)
   yield* disk.sync(name)
-  const settled = payload === empty
-  return { ...at, end, length: Math.max(at.length, end + more), settled, blank: at.blank && settled }
+  if (!settled) yield* disk.write(name, end, frame(at, end, empty))
+  return { ...at, end, length: Math.max(at.length, used, end + more), settled, blank: at.blank && settled }
 })
 
 export const newFile = (number: number): Effect.Effect<FileId> =>
@@ -128,9 +133,9 @@ const newSegment = Effect.fnUntraced(function*(disk: Disk, n: number): Effect.fn
  * A segment that another one follows has frames to its end: so none is missing there without being missed. It is cut also if it
  * seems to have been: a cut whose sync failed is read, and lost with the power. One without a record is replaced.
  */
-const nextSegment = Effect.fnUntraced(function*(disk: Disk, { blank, end, number }: Open) {
+const nextSegment = Effect.fnUntraced(function*(disk: Disk, { blank, end, number, settled }: Open) {
   if (blank) return yield* newSegment(disk, number)
-  yield* disk.truncate(segment(number), end)
+  yield* disk.truncate(segment(number), settled ? end : end + sealLength)
   yield* disk.sync(segment(number))
   return yield* newSegment(disk, number + 1)
 })

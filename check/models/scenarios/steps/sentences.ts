@@ -61,6 +61,7 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     Save: "The server begins to save a record",
     Write: "The server writes to the log file",
     Sync: "An fsync completes",
+    Seal: "The server seals the frame with an empty one, and acknowledges its records",
     WriteFails: "A write fails",
     SyncFails: "An fsync fails",
     NewSegment: "The server begins a new log segment",

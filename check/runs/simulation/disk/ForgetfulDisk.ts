@@ -185,11 +185,14 @@ const survived = (content: Buffer, write: Write, choose: Choose): Buffer => {
   const how = choose(4)
   if (how === 0) return content
   if (how === 1 || "length" in write) return written(content, write)
-  // Cut short; or with the length of the whole, and holes.
+  // Cut short; or with the length of the whole, and holes, which have zeros or old data.
   if (how === 2) return written(content, { ...write, bytes: write.bytes.subarray(0, choose(write.bytes.length + 1)) })
   let bytes = written(content, { offset: write.offset + write.bytes.length, bytes: Buffer.alloc(0) })
   for (let at = 0; at < write.bytes.length; at += sector) {
-    if (choose(2) === 1) bytes = written(bytes, { offset: write.offset + at, bytes: write.bytes.subarray(at, at + sector) })
+    const [offset, part, fate] = [write.offset + at, write.bytes.subarray(at, at + sector), choose(4)]
+    if (fate >= 2) bytes = written(bytes, { offset, bytes: part })
+    // A sector by which the file has grown may still have the data of a removed file.
+    else if (fate === 1 && offset >= content.length) bytes.fill("old data", offset, offset + part.length)
   }
   return bytes
 }

@@ -47,11 +47,12 @@ longTest("what TLC can't evaluate is no agreement", async () => {
 describe("a mistake in the specification is found by its property", () => {
   /** What is wrong, the text and what it is instead, and the property. */
   const mistakes: ReadonlyArray<readonly [title: string, from: string, to: string, property: string]> = [
-    ["P01: a sync that does nothing", "!.synced = Len(Last(d.segments)), !.ack", "!.ack", "AcknowledgedIsDurable"],
+    ["P01: a seal that doesn't wait for the sync", "IF ~ Idle(d) \\/ d.sealed", "IF d.status # \"up\" \\/ d.sealed", "AcknowledgedIsDurable"],
+    ["P26: a sealed commit that is taken for a torn tail", " /\\ ~ d.sealed THEN [d", " THEN [d", "AcknowledgedIsDurable"],
     ["P01: messages that don't wait for it", "d.released = d.acknowledged THEN {} ELSE {[d EXCEPT !.released = d.acknowledged]}", "d.released = Len(d.memory) THEN {} ELSE {[d EXCEPT !.released = Len(d.memory)]}", "ReleasedIsCovered"],
     ["P02: a rename that is trusted before the folder's sync", "{[d EXCEPT !.renamed = [", "{[d EXCEPT !.acknowledged = n, !.renamed = [", "AcknowledgedIsDurable"],
     ["P03: a failed sync that is not the end", "IF d.status # \"up\" THEN {} ELSE {[d EXCEPT !.status = \"stopped\"]}", "IF d.status # \"up\" THEN {} ELSE {[d EXCEPT !.acknowledged = Len(Read(d))]}", "AcknowledgedIsDurable"],
-    ["P04: a tail that is trusted", "IN IF frames # <<>> /\\ Last(frames) = Torn THEN", "IN IF FALSE THEN", "OnlyDamageIsRefused"],
+    ["P04: a tail that is trusted", "IN IF frames # <<>> /\\ Last(frames) = Torn", "IN IF FALSE", "OnlyDamageIsRefused"],
     ["P17: superfluous segments that go before the checkpoint is durable", "IF ~ Idle(d) THEN {} ELSE {[d EXCEPT !.trimmed = n] : n \\in d.trimmed + 1 .. d.checkpoint.first - 1}", "IF d.status # \"up\" THEN {} ELSE {[d EXCEPT !.trimmed = n] : n \\in d.trimmed + 1 .. d.renamed.first - 1}", "OnlyDamageIsRefused"],
     ["what is read after a crash isn't made durable", ", !.synced = Len(Last(m.segments)), !.checkpoint = m.renamed", "", "AcknowledgedIsDurable"],
     ["P02: a segment that is written to before its name is durable", "  /\\ Durable(d) = d\n  /\\ Len", "  /\\ d.synced = Len(Last(d.segments)) /\\ d.checkpoint = d.renamed\n  /\\ Len", "AcknowledgedIsDurable"],

@@ -16,7 +16,7 @@ test("a batch that misses a gate continues with further seeds", async () => {
 })
 
 test("runs that lose nothing are too few", () => {
-  const counts: Counts = { operations: 20_000, powerCuts: 500, kills: 300, unacknowledgedKept: 100, closed: 300, refused: 90 }
+  const counts: Counts = { operations: 20_000, powerCuts: 500, kills: 300, unacknowledgedKept: 100, closed: 300, refused: 90, lastCommitsDamaged: 50 }
   expect(enough(counts, 300)).toEqual(["unacknowledgedLost: 0.00 per run, at least 0.5 expected"])
 })
 

@@ -66,10 +66,12 @@ const inGroups = (records: ReadonlyArray<StorageRecord>, sizes: ReadonlyArray<nu
   return groups
 }
 
-/** A segment without its room for more. */
+const sealLength = frameHeaderLength + "[]".length
+
+/** A segment without its room for more, and without the empty frame behind its last commit. */
 const used = (disk: ForgetfulDisk, name: string): Buffer => {
   const bytes = disk.get(name)
-  return bytes.subarray(0, framesOf(bytes).end)
+  return bytes.subarray(0, framesOf(bytes).end - sealLength)
 }
 
 /**
@@ -173,6 +175,18 @@ describe("P04: a torn tail is cut at the last whole commit", () => {
   })
 })
 
+test("P04: a torn commit whose lost sectors have zeros or old data is cut", async () => {
+  const disk = new ForgetfulDisk()
+  const storage = await Effect.runPromise(fileLog(disk, longest).pipe(Scope.provide(Scope.makeUnsafe())))
+  await Effect.runPromise(storage.save(command(1)))
+  disk.fault = (operation) => operation === "sync" ? "stop" : undefined
+  await Effect.runPromise(Effect.flip(storage.save(command(2, "x".repeat(2000)))))
+  const choose = chooser(1)
+  const torn = Array.from({ length: 40 }, () => disk.powerCut(choose)).filter((one) => one.get("log-1").includes("old data"))
+  expect(torn.length).toBeGreaterThan(0)
+  for (const one of torn) expect(await loaded(one)).toEqual(states([command(1)]).at(-1))
+})
+
 test("P04: no torn tail is left in a segment that others follow", async () => {
   const disk = await diskWith([[], [command(1)], [command(2, "x".repeat(900))]], "leave open")
   const torn = disk.get("log-1")
@@ -204,7 +218,7 @@ describe("P05, P18: damage before the tail is an error that names file, byte and
   test.each([["with a checkpoint", story], ["of several segments", commands(7)]])("a flipped bit in any byte of a log %s that was closed", async (_, records) => {
     const closed = await diskWith(inGroups(records, [2]), "close")
     const last = `log-${Math.max(...closed.files.map((name) => Number(name.slice(4)) || 0))}`
-    const lastFrame = used(closed, last).length - 14
+    const lastFrame = used(closed, last).length
     const results = await flipped(closed)
     expect(results.length).toBeGreaterThan(400)
     for (const { at, name, result } of results) {
@@ -215,17 +229,43 @@ describe("P05, P18: damage before the tail is an error that names file, byte and
     }
   })
 
-  test("in a log that a crash has left, only the last commit may be taken for a torn one", async () => {
-    const left = await diskWith(commands(3).map((record) => [record]), "leave open")
-    const begins = used(await diskWith(commands(2).map((record) => [record]), "leave open"), "log-1").length
+  test("P26: a flipped bit in any commit of a log that a kill has left, also in the last one", async () => {
+    const left = (await diskWith(commands(3).map((record) => [record]), "leave open")).copy()
     const ends = used(left, "log-1").length
     expect(left.get("log-1").length).toBeGreaterThan(ends)
     for (const { at, result } of await flipped(left)) {
       // Room for more; what isn't zero there is cut.
       if (at >= ends) expect(Result.getOrThrow(result)).toEqual(states(commands(3)).at(-1))
-      else if (at >= begins) expect(Result.getOrThrow(result)).toEqual(states(commands(2)).at(-1))
       else expect(Result.isFailure(result), `byte ${at}`).toBe(true)
     }
+  })
+
+  test.each([
+    ["has zeros", `MARK${"\0".repeat(100)}`],
+    ["is written in two parts", "MARK".repeat(50_000)]
+  ])("P26: a flipped bit in a last commit that %s, also if the next segment could not be created", async (_, value) => {
+    const disk = await diskWith([[command(1, value.padEnd(longest, "\0"))]], "leave open")
+    const full = new ForgetfulDisk()
+    full.fault = (_operation, name) => name === "log-2.new" ? "fail" : undefined
+    const groups = [[command(1, value.padEnd(longest, "\0"))], [command(2)]]
+    expect(await Effect.runPromise(Effect.scoped(fileLog(full, longest).pipe(Effect.flatMap((storage) => saveAll(storage, groups)))))).toBe(1)
+    for (const left of [disk.copy(), full.copy()]) {
+      const bytes = left.get("log-1")
+      bytes[bytes.indexOf("MARK")]! ^= 1
+      left.put("log-1", bytes)
+      expect(await errorOf(left)).toMatchObject({ kind: "corrupt", offset: fileHeaderLength })
+    }
+  })
+
+  test("a commit has one sync, and overwrites the empty frame behind the previous commit", async () => {
+    const disk = new ForgetfulDisk()
+    const storage = await Effect.runPromise(fileLog(disk, longest).pipe(Scope.provide(Scope.makeUnsafe())))
+    await Effect.runPromise(storage.save(command(1)))
+    const operations: Array<Operation> = []
+    disk.fault = (operation) => void operations.push(operation)
+    await Effect.runPromise(storage.save(command(2)))
+    expect(operations).toEqual(["write", "sync", "write"])
+    expect(framesOf(disk.get("log-1")).frames.map(({ payload }) => payload.toString() === "[]")).toEqual([false, false, true])
   })
 
   test("zeros in place of the last frames of a segment that another one follows", async () => {
