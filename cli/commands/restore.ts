@@ -15,6 +15,7 @@ import { configsIn, whyMissing } from "../../src/shell/backup/cutCompleteness.ts
 import { readClusterFile, readStoreFile } from "../../src/shell/ClusterFile.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import { caveatsOf, originText } from "../admin/backupCommand.ts"
+import { unmarkDefaultDirectory } from "../common/dataDirectories.ts"
 import { badInput } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
@@ -105,6 +106,7 @@ export const restore = Command.make(
         folders: new Map(folders),
         onWrite: (folder) => progress(`${folder}: writing`)
       })
+      for (const [one, folder] of folders) yield* unmarkDefaultDirectory(clusterFile, { cluster, id: one }, folder)
       progress("")
       const text = [
         `${flags.file}: ${originText(about)}`,

@@ -1,11 +1,12 @@
 /** The data directories that `init` prepares and `serve` demands. */
 import * as Effect from "effect/Effect"
 import { randomBytes } from "node:crypto"
-import { globSync } from "node:fs"
+import { globSync, statSync } from "node:fs"
 import * as path from "node:path"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import { identityFile } from "../../src/shell/identity/IdentityFile.ts"
 import type { Owner } from "../../src/shell/identity/Owner.ts"
-import { initialize, isInitialized } from "../../src/shell/identity/initializedMark.ts"
+import { initialize, isInitialized, removeMark } from "../../src/shell/identity/initializedMark.ts"
 import { namesIn, noCluster } from "../../src/shell/machineName.ts"
 import { ownerOf } from "../../src/shell/startup/Identity.ts"
 import { refuseMisplaced } from "../../src/shell/startup/misplacedData.ts"
@@ -13,7 +14,7 @@ import type { StorageError } from "../../src/shell/Storage.ts"
 import { diskFailure } from "../../src/shell/storage/Disk.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
-import { defaultDataDirectory, writeClusterFile } from "./localCluster.ts"
+import { defaultClusterFile, defaultDataDirectory, writeClusterFile } from "./localCluster.ts"
 import type { PortNumbers } from "./localCluster.ts"
 
 /** Prepares a directory for a first start. Returns false, and changes nothing, if it has data. */
@@ -37,6 +38,25 @@ export const refuseUnprepared = Effect.fnUntraced(function*(
       + `To start ${owner.id} empty, first run: lockstep init --data ${absolute}`
   )
 })
+
+const isSameDirectory = (one: string, other: string): boolean => {
+  const [a, b] = [statSync(one, { bigint: true }), statSync(other, { bigint: true })]
+  return a.dev === b.dev && a.ino === b.ino
+}
+
+/**
+ * Once a server uses another directory, a `serve` without `--data` must not start it empty in the default one. That one
+ * lies beside a `lockstep.json` of the same cluster, here or in the directory of `file`. A failure is ignored, because a
+ * cluster file or a directory that this user cannot use starts no server either.
+ */
+export const unmarkDefaultDirectory = (file: string, owner: Owner, used: string): Effect.Effect<void> =>
+  Effect.forEach(new Set([".", path.dirname(file)]), (project) =>
+    Effect.ignore(Effect.gen(function*() {
+      const directory = path.join(project, defaultDataDirectory, owner.id)
+      if (yield* Effect.try(() => isSameDirectory(directory, used))) return
+      const { cluster } = yield* readClusterFile(path.join(project, defaultClusterFile))
+      if (cluster === owner.cluster) yield* Effect.try(() => removeMark(directory))
+    })), { discard: true })
 
 /** The cluster that the default directories belong to, or else a name that no other project's cluster has. */
 const defaultClusterName: Effect.Effect<string, StorageError> = Effect.gen(function*() {

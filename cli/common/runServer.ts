@@ -26,7 +26,7 @@ import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import type { Ports } from "./addressFromFlags.ts"
 import { continuingTrace } from "./continuingTrace.ts"
-import { refuseUnprepared } from "./dataDirectories.ts"
+import { refuseUnprepared, unmarkDefaultDirectory } from "./dataDirectories.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
 import { sizeThreadPool } from "./threadPool.ts"
@@ -116,8 +116,10 @@ const reloadOnHangUp = Effect.fnUntraced(function*(
 export const serving = (flags: ServingFlags) =>
   Effect.gen(function*() {
     const read = yield* fileFor(flags)
+    const owner = { cluster: read.cluster, id: flags.id }
     // Also with --join, which would otherwise leave data for a later start without it.
-    yield* refuseUnprepared(flags.data, { cluster: read.cluster, id: flags.id })
+    yield* refuseUnprepared(flags.data, owner)
+    yield* unmarkDefaultDirectory(flags.cluster, owner, flags.data)
     const given = yield* Effect.provide(continuingTrace(read, Option.getOrUndefined(flags.trace)), logs)
     const file = yield* Effect.provide(reloadOnHangUp(given, flags.id), logs)
     const { configuration: { servers, settings }, sharing } = file

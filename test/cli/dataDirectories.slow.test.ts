@@ -120,6 +120,44 @@ test("a prepared directory outlasts a copy, a new name, another storage, shardin
   await expectKey()
 })
 
+describe("after plain init, a serve without --data", () => {
+  test.each(["--data volume", "--cluster copy/cluster.json --id s1 --data volume"])(
+    "is refused after serve %s",
+    async (flags) => {
+      const { at, init, serve, succeed } = project()
+      await init()
+      fs.cpSync(at("lockstep.json"), at("copy/cluster.json"))
+      succeed("init --data volume")
+      expect(await serve(flags.split(" "))).toMatchObject({ status: 0 })
+      expect(await serve()).toMatchObject(unprepared)
+    }
+  )
+
+  test("is refused after a restore into another directory, unless that is another cluster's", async () => {
+    const [old, { at, file, init, listing, serve, succeed }] = [project(), project()]
+    await old.init()
+    await old.writeKey()
+    old.succeed(`admin backup monday --data ${data}`)
+    await init()
+    fs.writeFileSync(at("other.json"), JSON.stringify({ ...file(), cluster: "other" }))
+    succeed(`restore ${old.at("monday")} --cluster other.json --data other`)
+    succeed(`restore ${old.at("monday")} --cluster lockstep.json --data restored --check`)
+    expect(listing()).toContain(`${data}/initialized`)
+    old.succeed(`restore monday --cluster ${at("lockstep.json")} --data ${at("restored")}`)
+    expect(await serve()).toMatchObject(unprepared)
+  })
+
+  test("starts after a serve through a link to the default directory, and after a refused one", async () => {
+    const { at, init, listing, serve } = project()
+    await init()
+    expect(await serve(["--data", "misspelled"])).toMatchObject(unprepared)
+    fs.symlinkSync(data, at("link"))
+    expect(await serve(["--data", "link"])).toMatchObject({ status: 0 })
+    expect(listing()).toContain(`${data}/initialized`)
+    expect(await serve()).toMatchObject({ status: 0 })
+  })
+})
+
 test("init --data writes only its empty file, and can be repeated until the directory has data", () => {
   const { at, listing, run, succeed } = project()
   succeed("init --data a/b")

@@ -1,7 +1,8 @@
 /**
  * The empty file by which an operator says that a data directory is meant to be empty. Without it, a volume that is not
  * mounted would look like a new cluster. The file names no owner, because the cluster file may change before the first
- * start. It is never removed, so a first start may fail at any point. The functions throw if the file system fails.
+ * start. A start does not remove its own mark, so a first start may fail at any point.
+ * The functions throw if the file system fails.
  */
 import * as fs from "node:fs"
 import * as path from "node:path"
@@ -36,3 +37,6 @@ export const initialize = (directory: string): boolean => {
   createIfAbsent(path.join(directory, initializedMark))
   return true
 }
+
+/** Removes the mark, if there is one. */
+export const removeMark = (directory: string): void => fs.rmSync(path.join(directory, initializedMark), { force: true })
