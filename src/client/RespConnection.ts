@@ -179,7 +179,8 @@ const open = ({ connectTimeout, host, onLookup, port, tls: secure }: ConnectOpti
     )
     socket.once(secure === undefined ? "connect" : "secureConnect", () => {
       clearTimeout(patience)
-      resume(Effect.succeed(connection))
+      secure?.supervise?.(socket as tls.TLSSocket, secure.ca)
+      if (!socket.destroyed) resume(Effect.succeed(connection))
     })
     socket.on("data", receive)
     // No byte has left, nor has any come.

@@ -1,6 +1,6 @@
 /** TLS certificates, which identify a process to others that trust the same certificate authority. */
 import { X509Certificate } from "node:crypto"
-import type { PeerCertificate, TLSSocket } from "node:tls"
+import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from "node:tls"
 import { isServerId } from "./ServerAddresses.ts"
 
 /** PEM texts, all from the same certificate authority. */
@@ -10,7 +10,17 @@ export interface Certificates {
   /** The certificate of this process. A server's certificate has its id as the subject or as an alternative name. */
   readonly cert: string
   readonly key: string
+  /**
+   * Closes a connection once its authority is removed. `verifiedBy`: the `ca` of its handshake. Absent: `ca` is constant.
+   * @internal The package's declarations must not need Node's types.
+   */
+  readonly supervise?: (socket: TLSSocket, verifiedBy: string) => void
 }
+
+/** A server writes, so a certificate with the role `read-only` is a user's, whatever its name. */
+const isReadOnly = ({ subject }: Partial<PeerCertificate>): boolean => [subject?.OU].flat().includes("read-only")
+
+const readOnlyText = "the certificate has OU=read-only, so it is no server's"
 
 /** An empty subject is `undefined` or `""`, depending on the release of Node. */
 const namesIn = ({ subject, subjectAltName }: Partial<X509Certificate>): string =>
@@ -20,10 +30,10 @@ const namesIn = ({ subject, subjectAltName }: Partial<X509Certificate>): string 
  * The certificate of a connection's other side, in which any field may be absent. An error closes the connection.
  * @internal The package's declarations must not need Node's types.
  */
-export const peerCertificateOf = (socket: TLSSocket): Partial<PeerCertificate> => {
+export const peerCertificateOf = (socket: TLSSocket, withIssuers = false): Partial<DetailedPeerCertificate> => {
   try {
     // Despite its type, the result is `null` after a close.
-    return socket.getPeerCertificate() ?? {}
+    return socket.getPeerCertificate(withIssuers) ?? {}
   } catch {
     socket.destroy()
     return {}
@@ -38,8 +48,10 @@ export const peerCertificateOf = (socket: TLSSocket): Partial<PeerCertificate> =
 export const otherThan = (id: string, certificate: Uint8Array | undefined): string | undefined => {
   try {
     const found = new X509Certificate(certificate ?? "")
-    if (found.checkHost(id, { subject: "always" }) !== undefined) return undefined
-    return `the certificate does not name ${id}: ${namesIn(found)}`
+    if (found.checkHost(id, { subject: "always" }) === undefined) {
+      return `the certificate does not name ${id}: ${namesIn(found)}`
+    }
+    return isReadOnly(found.toLegacyObject()) ? `${readOnlyText}: ${namesIn(found)}` : undefined
   } catch (error) {
     return `the certificate does not name ${id}: it cannot be read (${(error as Error).message})`
   }
@@ -63,10 +75,12 @@ export const refusalByExpiry = ({ cert }: Certificates, refusal: string): string
 }
 
 /**
- * Whether the certificate has the id of some server as its common name or as an alternative name.
+ * Whether the certificate has the id of some server as its common name or as an alternative name, and is not read-only.
  * @internal The package's declarations must not need Node's types.
  */
-export const namesServer = ({ subject, subjectaltname }: Partial<PeerCertificate>): boolean => {
+export const namesServer = (certificate: Partial<PeerCertificate>): boolean => {
+  if (isReadOnly(certificate)) return false
+  const { subject, subjectaltname } = certificate
   const alternatives = (subjectaltname ?? "").split(", ").flatMap((name) =>
     name.startsWith("DNS:") ? [name.slice(4)] : []
   )
@@ -77,7 +91,8 @@ export const namesServer = ({ subject, subjectaltname }: Partial<PeerCertificate
  * Why this certificate is no server's; `undefined` if it is one.
  * @internal The package's declarations must not need Node's types.
  */
-export const otherThanServer = (certificate: Partial<PeerCertificate>): string | undefined =>
-  namesServer(certificate)
-    ? undefined
-    : `the certificate names no server id, such as s1: CN=${certificate.subject?.CN ?? ""}`
+export const otherThanServer = (certificate: Partial<PeerCertificate>): string | undefined => {
+  if (namesServer(certificate)) return undefined
+  const reason = isReadOnly(certificate) ? readOnlyText : "the certificate names no server id, such as s1"
+  return `${reason}: CN=${certificate.subject?.CN ?? ""}`
+}

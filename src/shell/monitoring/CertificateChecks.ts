@@ -5,6 +5,7 @@ import { dateOf, otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { certificatesIn } from "../transport/Tls.ts"
+import { isIssuedBy } from "../transport/trust.ts"
 import { error, warning } from "./Health.ts"
 import type { Finding } from "./Health.ts"
 
@@ -29,9 +30,8 @@ const chainOf = (
   certificate: X509Certificate,
   known: ReadonlyArray<X509Certificate>
 ): ReadonlyArray<X509Certificate> => {
-  const isIssuedBy = (issuer: X509Certificate): boolean =>
-    certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)
-  const issuer = isIssuedBy(certificate) ? undefined : known.filter(isIssuedBy).toSorted(byExpiry).at(-1)
+  const issuers = isIssuedBy(certificate, certificate) ? [] : known.filter((one) => isIssuedBy(certificate, one))
+  const issuer = issuers.toSorted(byExpiry).at(-1)
   return [certificate, ...issuer === undefined ? [] : chainOf(issuer, known.filter((other) => other !== issuer))]
 }
 

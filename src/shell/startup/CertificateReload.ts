@@ -51,7 +51,7 @@ export const reloadCertificates = (
     if (failure !== undefined && isWorse(failure, yield* Effect.promise(() => trialHandshake(current)), hasPeers)) {
       return yield* Effect.fail(failure.reason)
     }
-    current.renew(next)
+    yield* Effect.promise(() => current.renew(next))
     const expiry = new Date(inspectCertificates(next, id).validities[0]!.to).toISOString()
     yield* Effect.logInfo(`the certificates were reloaded: the server's certificate is valid until ${expiry}`)
     if (failure !== undefined) {

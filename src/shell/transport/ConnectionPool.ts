@@ -5,7 +5,7 @@
 import type { Server, Socket } from "node:net"
 
 /** Identifies a connection, both by its TCP socket and by the TLS socket on top of it. */
-const keyOf = ({ localAddress, remoteAddress, remotePort }: Socket): string =>
+export const keyOf = ({ localAddress, remoteAddress, remotePort }: Socket): string =>
   `${localAddress} ${remoteAddress} ${remotePort}`
 
 export class ConnectionPool {

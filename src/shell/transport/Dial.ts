@@ -34,6 +34,8 @@ export interface Outgoing {
   readonly connected: boolean
   /** How many times it was. */
   readonly connections: number
+  /** Why the latest attempt or connection has ended. Absent while it is connected. */
+  readonly failure?: string
   readonly messages: number
   readonly bytes: number
   readonly dropped: number
@@ -86,6 +88,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   let connection: net.Socket | undefined
   let line: PriorityChannel | undefined
   let trying = false
+  let failure: string | undefined
   const woken = Latch.makeUnsafe(false)
 
   const flush = () => {
@@ -116,6 +119,10 @@ export const keepDialling = Effect.fnUntraced(function*(
           return wrong === undefined ? undefined : new Error(wrong)
         }
       })
+    if (files !== undefined) {
+      const { ca } = files
+      socket.once("secureConnect", () => files.supervise?.(socket as tls.TLSSocket, ca))
+    }
     socket.setNoDelay(true)
     const splitter = new FrameSplitter(longestHello)
     let since: number | undefined
@@ -133,6 +140,7 @@ export const keepDialling = Effect.fnUntraced(function*(
       // Whatever else becomes of it, the first reason is the one.
       if (ended) return
       ended = true
+      failure = reason
       close()
       reports.warn(dest, `${id} ${since === undefined ? "has no" : "lost its"} connection to ${where}: ${reason}`)
       resume(since !== undefined && performance.now() - since >= goodAfter ? Effect.void : Effect.fail("failed"))
@@ -177,6 +185,7 @@ export const keepDialling = Effect.fnUntraced(function*(
     const begin = (): void => {
       since = performance.now()
       connection = socket
+      failure = undefined
       departures.connected()
       connections++
       reports.info(dest, `${id} is connected to ${where}`)
@@ -205,6 +214,7 @@ export const keepDialling = Effect.fnUntraced(function*(
     counts: () => ({
       connected: connection !== undefined,
       connections,
+      ...failure === undefined ? {} : { failure },
       messages: departures.messages,
       bytes: departures.bytes,
       dropped: departures.dropped,

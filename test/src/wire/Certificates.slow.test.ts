@@ -1,5 +1,6 @@
 // Goal: no certificate of a peer causes an exception, and a refused client names its own expired certificate.
 import * as Effect from "effect/Effect"
+import { X509Certificate } from "node:crypto"
 import { once } from "node:events"
 import { createServer } from "node:https"
 import { Socket } from "node:net"
@@ -9,8 +10,8 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { bodyOf, reasonIn, send } from "../../../cli/admin/adminHttp.ts"
 import { connect } from "../../../src/client/RespConnection.ts"
 import type { ClusterFile } from "../../../src/shell/ClusterFile.ts"
-import { roleOf } from "../../../src/wire/Authorization.ts"
-import { otherThan } from "../../../src/wire/Certificates.ts"
+import { isServer, roleOf } from "../../../src/wire/Authorization.ts"
+import { otherThan, otherThanServer } from "../../../src/wire/Certificates.ts"
 import type { Certificates } from "../../../src/wire/Certificates.ts"
 import { Authority } from "../shell/transport/Authority.ts"
 import { hasOpenssl } from "../shell/transport/certificates.ts"
@@ -31,6 +32,24 @@ test("an error while reading a peer's certificate closes the connection", () => 
     throw new Error("unreadable")
   })
   expect([roleOf(socket), socket.destroyed]).toEqual(["none", true])
+})
+
+describe.skipIf(!hasOpenssl)("a certificate that names s3 (needs the openssl command, version 3)", () => {
+  const refusal = expect.stringContaining("has OU=read-only, so it is no server's")
+
+  test.each([
+    ["s3", undefined, "read-write", undefined],
+    ["s3/OU=read-write", undefined, "read-write", undefined],
+    ["s3/OU=read-only", undefined, "read-only", refusal],
+    ["s3+OU=read-only", undefined, "read-only", refusal],
+    ["s3/OU=sales/OU=read-only", undefined, "read-only", refusal],
+    ["exporter/OU=read-only", "s3", "read-only", refusal]
+  ])("CN=%s with the alternative name %s is %s", (name, alternative, role, reason) => {
+    const certificate = new X509Certificate(new Authority("root").issue(name, { alternative }).cert).toLegacyObject()
+    const socket = socketWith(() => certificate)
+    expect([roleOf(socket), isServer(socket)]).toEqual([role, reason === undefined])
+    expect([otherThan("s3", certificate.raw), otherThanServer(certificate)]).toEqual([reason, reason])
+  })
 })
 
 describe.skipIf(!hasOpenssl)("a refused client (needs the openssl command, version 3)", () => {

@@ -68,7 +68,7 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
       Effect.provide([TestClock.layer(), Logger.layer([Logger.make(({ message }) => log.push(String(message)))])]),
       Effect.runPromise
     )
-    return { held: { ...held }, log }
+    return { held: { ca: held.ca, cert: held.cert, key: held.key }, log }
   }
 
   test.each<[string, () => Certificates | undefined, string]>([

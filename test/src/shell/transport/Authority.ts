@@ -36,6 +36,13 @@ export class Authority {
     this.own = request(name, days, extensions, parent?.own)
   }
 
+  /** Another certificate of this root, with the same name and key. */
+  renewed(): string {
+    const cwd = temporaryDirectory()
+    writeFileSync(join(cwd, "own"), this.own.cert + this.own.key)
+    return execFileSync("openssl", "x509 -in own -key own -days 4000".split(" "), { cwd, encoding: "utf8" })
+  }
+
   /** An empty name gives a certificate without a subject. */
   issue(name: string, { alternative, days = 365, usage }: IssueOptions = {}): Certificates {
     const extensions = [

@@ -4,6 +4,7 @@ import * as Layer from "effect/Layer"
 import * as tls from "node:tls"
 import { afterEach, describe, expect, test } from "vitest"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
+import { RenewableCertificates } from "../../../../src/shell/transport/RenewableCertificates.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
 import { Authority } from "./Authority.ts"
 import { certificates, hasOpenssl } from "./certificates.ts"
@@ -62,6 +63,26 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
     for (const { log } of [s1, s2]) expect(log.length).toBe(new Set(log).size)
     return [s1, s2] as const
   }
+
+  test("not a read-only user who has a server's name", async () => {
+    const root = new Authority("root")
+    const [s1] = await two(root.issue("s1"), root.issue("s2/OU=read-only"))
+    await until("both refusals", () => ["has no connection", "refused a connection"].every((part) => warnings(s1, part).some((line) => line.includes("OU=read-only"))))
+    await until("the reason in the counts", () => s1.counts("s2").out.failure?.includes("OU=read-only"))
+  })
+
+  test("closes both connections with a peer whose authority is removed", async () => {
+    const [kept, removed] = [new Authority("kept"), new Authority("removed")]
+    const [own, ca] = [kept.issue("s1"), kept.own.cert + removed.own.cert]
+    const files = new RenewableCertificates({ ...own, ca })
+    const [s1, s2] = await two(files, { ...removed.issue("s2"), ca })
+    const connected = () => [s1.counts("s2").out.connected, s2.counts("s1").out.connected]
+    await until("both connections", () => !connected().includes(false))
+    expect(s1.counts("s2").out.failure).toBeUndefined()
+    await files.renew(own)
+    await until("their end", () => !connected().includes(true))
+    expect(warnings(s1, "lost its connection")).toEqual([expect.stringContaining("was removed from tls.ca")])
+  })
 
   test("not who has one of another authority", async () => {
     const [s1, s2] = await apart({ ...others.s2, ca: ours.s1.ca }, "s1 has no connection to s2", "s1 refused a connection")
