@@ -79,6 +79,7 @@ const server = {
   build: Schema.String,
   addresses: Schema.Record(Schema.String, Schema.String),
   problems: Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String })),
+  unreached: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
   waitsFor: Schema.optionalKey(Names),
   directory: Schema.optionalKey(Schema.String),
   lost: Schema.optionalKey(Names),

@@ -8,6 +8,7 @@ import type * as Scope from "effect/Scope"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { describe, expect, test } from "vitest"
 import { healthRoutes } from "../../../src/shell/admin/AdminHttp.ts"
+import { TransportCounts } from "../../../src/shell/transport/Tcp.ts"
 import { ProcessHealth } from "../../../src/shell/monitoring/ProcessHealth.ts"
 import * as Tasks from "../../../src/wire/Tasks.ts"
 import { figures } from "../shell/wholeServer/processFigures.ts"
@@ -83,7 +84,11 @@ test("an expected failure is left to the task's owner", async () => {
 test("/health stays 200, and /status names a dead task without the text of its error", async () => {
   const dead = new Set<string>()
   const routes = healthRoutes(Effect.succeed({}), { problems: () => [], outage: () => undefined }).pipe(
-    Layer.provide([Layer.succeed(ProcessHealth, Effect.succeed(figures)), Layer.succeed(Tasks.DeadTasks, dead)])
+    Layer.provide([
+      Layer.succeed(ProcessHealth, Effect.succeed(figures)),
+      Layer.succeed(Tasks.DeadTasks, dead),
+      Layer.succeed(TransportCounts, Effect.succeed(new Map()))
+    ])
   )
   const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
   const health = async (): Promise<string> => {
