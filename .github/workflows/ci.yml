@@ -30,7 +30,7 @@ jobs:
       image: node:26-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests take an earlier release from the history.
           fetch-depth: 0
@@ -38,21 +38,24 @@ jobs:
       - name: Let Git read the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install the JDK that compiled the embedded classes
-        uses: actions/setup-java@v5
+        uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
       - name: Install Python, for the tests of the Python adapters
         if: matrix.part == 'tests'
-        uses: actions/setup-python@v6
-        with:
-          python-version-file: .python-version
+        # The builds of setup-python need a newer glibc than the container has. Those of uv do not.
+        run: |
+          apt-get update -qq && apt-get install -y -qq python3-venv
+          python3 -m venv /opt/uv && /opt/uv/bin/pip install --quiet uv
+          /opt/uv/bin/uv python install
+          dirname "$(/opt/uv/bin/uv python find)" >> "$GITHUB_PATH"
       - name: Install Rust, for the tests of raft-rs
         if: matrix.part == 'tests'
         uses: dtolnay/rust-toolchain@stable
       - name: Install Go, for the tests of the Go adapters
         if: matrix.part == 'tests'
-        uses: actions/setup-go@v6
+        uses: actions/setup-go@v7
         with:
           go-version-file: examples/adapters/etcd/go.mod
           cache: false
@@ -65,7 +68,7 @@ jobs:
     container:
       image: node:26-bookworm
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Look for known vulnerabilities in the locked dependencies
