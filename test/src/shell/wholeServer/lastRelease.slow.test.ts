@@ -200,49 +200,55 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     await expectAgreement(cluster)
   })
 
-  withHistory("issues only growing tokens while it rolls, and clients of both releases share a lock", async () => {
-    const { cluster, serve } = await makeCluster(isSharded ? layout : {})
-    for (const id of cluster.ids) serve(id, oldFile("joined/main.js"))
-    if (isSharded) await joinGroups(cluster)
-    const { connect } = await import(oldFile("entries/client.ts"))
-    const clients = [
-      connect({ servers: cluster.ids.map((id) => cluster.ports[id].clients), patience: 900_000 }),
-      cluster.client()
-    ]
-    onTestFinished(() => Promise.all(clients.map((client) => client.close())))
-    const tokens = []
-    let former
-    const takeTurns = async () => {
-      for (const client of [...clients, ...clients]) {
-        const lock = await client.lock("report", { lease: 600_000, patience: 900_000 })
-        await lock.put("holder", `${lock.token}`)
-        if (former !== undefined) await expect(former.put("holder", "late")).rejects.toMatchObject({ name: "LockLost" })
-        tokens.push((former = lock).token)
-        await lock.release()
+  withHistory(
+    "issues only growing tokens while it rolls forth and back, and clients of both releases share a lock",
+    async () => {
+      const { cluster, serve } = await makeCluster(isSharded ? layout : {})
+      for (const id of cluster.ids) serve(id, oldFile("joined/main.js"))
+      if (isSharded) await joinGroups(cluster)
+      const { connect } = await import(oldFile("entries/client.ts"))
+      const clients = [
+        connect({ servers: cluster.ids.map((id) => cluster.ports[id].clients), patience: 900_000 }),
+        cluster.client()
+      ]
+      onTestFinished(() => Promise.all(clients.map((client) => client.close())))
+      const tokens = []
+      let former
+      const takeTurns = async () => {
+        for (const client of [...clients, ...clients]) {
+          const lock = await client.lock("report", { lease: 600_000, patience: 900_000 })
+          await lock.put("holder", `${lock.token}`)
+          if (former !== undefined)
+            await expect(former.put("holder", "late")).rejects.toMatchObject({ name: "LockLost" })
+          tokens.push((former = lock).token)
+          await lock.release()
+        }
+        // One server grants the lock, and each other renews it.
+        const replies = []
+        for (const id of cluster.ids) {
+          const ask = await redisAt(cluster, id)
+          await until(
+            `a token from ${id}`,
+            async () =>
+              /^:/.test(replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"]))
+          )
+        }
+        expect(new Set(replies).size).toBe(1)
+        tokens.push(Number(replies[0].slice(1)))
+        await clients[1].delete("report")
       }
-      // One server grants the lock, and each other renews it.
-      const replies = []
-      for (const id of cluster.ids) {
-        const ask = await redisAt(cluster, id)
-        await until(
-          `a token from ${id}`,
-          async () =>
-            /^:/.test(replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"]))
-        )
-      }
-      expect(new Set(replies).size).toBe(1)
-      tokens.push(Number(replies[0].slice(1)))
-      await clients[1].delete("report")
-    }
-    await takeTurns()
-    for (const [n, id] of cluster.ids.entries()) {
-      await stop(cluster.processes[n])
-      serve(id, main())
       await takeTurns()
+      for (const program of [main(), oldFile("joined/main.js")]) {
+        for (const [n, id] of cluster.ids.entries()) {
+          await stop(cluster.processes[n])
+          serve(id, program)
+          await takeTurns()
+        }
+      }
+      expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b))
+      await expectAgreement(cluster)
     }
-    expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b))
-    await expectAgreement(cluster)
-  })
+  )
 
   withHistory("refuses the client library of 0.9.3 once that knows the cluster's name or sharding", async () => {
     const { cluster } = await makeCluster({ ...isSharded ? layout : {}, cluster: "ours" })
