@@ -25,7 +25,6 @@ import { textOf } from "../../src/wire/Address.ts"
 import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import type { Ports } from "./addressFromFlags.ts"
-import { continuingTrace } from "./continuingTrace.ts"
 import { refuseUnprepared, unmarkDefaultDirectory } from "./dataDirectories.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { exitDeadline } from "./exitDeadline.ts"
@@ -120,8 +119,7 @@ export const serving = (flags: ServingFlags) =>
     // Also with --join, which would otherwise leave data for a later start without it.
     yield* refuseUnprepared(flags.data, owner)
     yield* unmarkDefaultDirectory(flags.cluster, owner, flags.data)
-    const given = yield* Effect.provide(continuingTrace(read, Option.getOrUndefined(flags.trace)), logs)
-    const file = yield* Effect.provide(reloadOnHangUp(given, flags.id), logs)
+    const file = yield* Effect.provide(reloadOnHangUp(read, flags.id), logs)
     const { configuration: { servers, settings }, sharing } = file
     const traceOf = (path: string, servers: ReadonlyArray<ServerId>) => layerTrace(path, servers, settings)
     const layerOf = (id: ServerId) => {

@@ -43,7 +43,7 @@ export const limitsFor = (given: GivenLimits): Limits => {
   }
 }
 
-/** Servers of earlier versions drop a frame above 64 MiB, so `frame` cannot grow. */
+/** A server drops a frame above its own limit, so a larger `frame` needs a new protocol version. */
 export const defaultLimits: Limits = limitsFor({ key: 2 ** 16, value: 8 * 2 ** 20 })
 
 /**

@@ -16,9 +16,8 @@ const sizeOf = ({ replies }: Session): number => {
 }
 
 /**
- * Earlier versions let `append` grow a value without a bound. A value longer than this may not fit into a log entry, at
- * two bytes for each unit, and migrates in slices. Shorter values stay whole, because earlier versions cannot read a
- * slice.
+ * Stored data may have a value beyond the limits, because `append` once had no bound. A value longer than this may not
+ * fit into a log entry, at two bytes for each unit, and migrates in slices.
  */
 const maxUnslicedLength = 31 * 2 ** 20
 

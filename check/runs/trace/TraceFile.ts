@@ -126,7 +126,7 @@ const open = (descriptor: number, file: string, header: Header): Found => {
   const begin = bytes.indexOf(10) + 1
   const old = decode(bytes.toString("utf8", 0, begin), Schema.decodeUnknownResult(Header))
   for (const field of ["servers", "settings"] as const) {
-    if (JSON.stringify(old[field]) !== JSON.stringify(header[field])) refuse(`a trace of other ${field}`)
+    if (JSON.stringify(old[field]) !== JSON.stringify(header[field])) refuse(`a trace of other ${field}, which cannot be continued: name another file`)
   }
   fs.ftruncateSync(descriptor, end)
   // The new lines may be ones that an older version does not allow.

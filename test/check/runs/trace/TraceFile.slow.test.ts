@@ -176,6 +176,12 @@ describe("a trace file goes on after a crash from the last step that happened", 
       "a trace of other servers"
     ],
     [
+      "a trace with other settings, such as one of 0.2.0",
+      (file) => fs.writeFileSync(file, traceText(headerOf(serverIds(3), { ...plain, maxInflight: 1 }, null, {}), [])),
+      0,
+      "a trace of other settings, which cannot be continued"
+    ],
+    [
       "a damaged line",
       (file) => fs.appendFileSync(file, "{\"node\"\n"),
       2,

@@ -19,7 +19,7 @@ const readersOf = (text: string): ReadonlyArray<string> =>
 
 const migration = { from: 1, to: 2, arrival: { shard: 3, num: 4 } }
 const opinion = (reply: object): object => ({ type: "opinion", ...migration, opinion: reply })
-const expects = { type: "expects", copy: 1, offset: 0, readiness: { num: 1, copies: true } }
+const expects = { type: "expects", copy: 1, offset: 0, readiness: { num: 1 } }
 const call = { life: "a", call: 1 }
 const request = (asked: object): object => ({ ...call, type: "request", channel: "c", patience: 5, request: asked })
 
@@ -97,7 +97,13 @@ test.each<[Row, string, unknown]>([
 })
 
 test("the optional fields of a migration's reply reach the handler, also unknown ones", () => {
-  const message = opinion({ ...expects, idle: true, echo: 0.5, later: { bytes: 1 } })
+  const message = opinion({
+    ...expects,
+    readiness: { num: 1, copies: true },
+    idle: true,
+    echo: 0.5,
+    later: { bytes: 1 }
+  })
   expect(controlMessages.sharding.decode(JSON.stringify(message))).toEqual(message)
 })
 
