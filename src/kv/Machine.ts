@@ -32,20 +32,22 @@ export const grown = (before: Data, after: Data, keys: Iterable<string>): number
   return by
 }
 
+const pairBytes = (key: string, value: string): number => key.length + value.length
+
 const keysPerSlice = 2 ** 16
 
 /** The size of all keys and values in bytes. */
 export function* countBytes(data: Data): Sliced<number> {
   let bytes = 0
   for (const part of Table.partsOf(data, keysPerSlice)) {
-    bytes += Table.sum(part, (key, value) => key.length + value.length)
+    bytes += Table.sum(part, pairBytes)
     yield
   }
   return bytes
 }
 
 /** The keys that a request other than a clear may have changed: its own, and those that have expired. */
-export const touched = (before: KV, after: KV, request: Request): Iterable<string> => {
+const touched = (before: KV, after: KV, request: Request): Iterable<string> => {
   const own = request.type === "open" ? [] : keysOf(request.operation)
   if (before.ends === after.ends) return own
   return new Set([
@@ -54,9 +56,18 @@ export const touched = (before: KV, after: KV, request: Request): Iterable<strin
   ])
 }
 
+/**
+ * The growth of the store in bytes by a request other than a clear. A remove may have very many keys, so one walk of
+ * both tables replaces two lookups for each.
+ */
+export const grownBy = (before: KV, after: KV, request: Request): number =>
+  request.type === "command" && request.operation.op === "remove"
+    ? Table.growth(before.data, after.data, pairBytes)
+    : grown(before.data, after.data, touched(before, after, request))
+
 /** A clear names none of the keys that it deletes, and leaves an empty store. */
 const bytesAfter = (before: MeasuredKV, after: KV, request: Request): number =>
-  after.data.size === 0 ? 0 : before.bytes + grown(before.data, after.data, touched(before, after, request))
+  after.data.size === 0 ? 0 : before.bytes + grownBy(before, after, request)
 
 /** The reply to a command that has taken effect, while its session caches that reply for retries. */
 export const keptReply = ({ sessions }: KV<unknown>, request: Request<unknown>): Reply | undefined => {

@@ -102,7 +102,7 @@ export const execute = (data: Data, operation: Operation): { readonly data: Data
   }
   // KV.Remove: deletes the keys at one moment, whatever their values, and counts those that were there.
   if (operation.op === "remove") {
-    const after = operation.keys.reduce((rest, key) => Table.remove(rest, key), data)
+    const after = Table.removeAll(data, operation.keys)
     return { data: after, response: `${data.size - after.size}` }
   }
   // KV.Clear: deletes all keys at one moment.
@@ -152,6 +152,7 @@ export const given = (data: Data, operation: Operation): ReadonlyArray<string> =
 /** When keys end, after the operation. A new value lasts, unless it is said. */
 export const endsAfter = (ends: Ends, data: Data, operation: Operation, time: number): Ends => {
   if (operation.op === "clear") return Table.empty
+  if (operation.op === "remove") return Table.removeAll(ends, operation.keys)
   const lives = livesOf(operation)
   // As a rule.
   if (ends.size === 0 && lives.length === 0) return ends

@@ -170,6 +170,29 @@ const rebuilt = <K extends Key, A>(of: Branch<Key, unknown>, all: ReadonlyArray<
   return size === 0 ? empty : size === 1 ? nodes[0]! : { size, least: leastOf(nodes), ways, nodes }
 }
 
+/** The table without the keys; itself, if none is there. Each branch is copied once, however many keys leave it. */
+export const removeAll = <K extends Key, A>(table: Table<K, A>, keys: ReadonlyArray<K>): Table<K, A> => {
+  if (table.size === 0) return table
+  const hashes = keys.map(hashOf)
+  /** `leaving`: the positions in `keys` of those whose ways lead to this node. */
+  const withoutAll = (node: Table<K, A>, leaving: ReadonlyArray<number>, shift: number): Table<K, A> => {
+    if ("key" in node || node.ways === 0 || leaving.length < 2) {
+      return leaving.reduce<Table<K, A>>((rest, n) => without(rest, keys[n]!, hashes[n]!, shift), node)
+    }
+    const byPlace = new Array<Array<number> | undefined>(node.nodes.length)
+    for (const n of leaving) {
+      const place = placeOf(node, keys[n]!, wayOf(hashes[n]!, shift))
+      if (place >= 0) (byPlace[place] ??= []).push(n)
+    }
+    const after = rebuilt(
+      node,
+      node.nodes.map((each, place) => byPlace[place] ? withoutAll(each, byPlace[place], shift + 5) : each)
+    )
+    return after.size === node.size ? node : after
+  }
+  return withoutAll(table, keys.map((_, n) => n), 0)
+}
+
 /** At most `limit` of the entries whose measures are less than `bound`, and all other entries. No key is hashed. */
 export const splitBelow = <K extends Key, A>(
   table: Table<K, A>,

@@ -2,7 +2,7 @@
  * The size in bytes of a group's keys and values: per shard, and for outgoing shards also per configuration. The sizes
  * are updated incrementally, because a full count takes as long as a snapshot.
  */
-import { countBytes, grown, touched } from "../kv/Machine.ts"
+import { countBytes, grown, grownBy } from "../kv/Machine.ts"
 import * as Table from "../kv/Table.ts"
 import { completed } from "../raft/Machine.ts"
 import type { Sliced } from "../raft/Machine.ts"
@@ -69,7 +69,7 @@ export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRe
       const sizeKey = sizeKeyOf(after, shard)
       // A clear names none of the keys that it deletes, and leaves an empty store.
       if (now.kv.data.size === 0) return resized(before, sizeKey, intentGrowth(InitShard, now))
-      const delta = grown(old.kv.data, now.kv.data, touched(old.kv, now.kv, asked))
+      const delta = grownBy(old.kv, now.kv, asked)
       return delta === 0 ? before : resized(before, sizeKey, (Table.get(before.sizes, sizeKey) ?? 0) + delta)
     }
     case "transact": {

@@ -114,6 +114,18 @@ describe.each(kinds)("with %s", (_, key) => {
     }))
   })
 
+  it("removeAll equals one remove after the other, and gives the table itself if no key is there", async () => {
+    await fc.assert(fc.property(changes(key), fc.array(key), fc.array(fc.nat()), (all, others, places) => {
+      const table = frozen(after(all))
+      const present = Table.keys(table)
+      const keys = [...others, ...places.flatMap((n) => present[n % present.length] ?? [])]
+      const expected = keys.reduce((rest, k) => Table.remove(rest, k), table)
+      expect(Table.removeAll(table, keys)).toStrictEqual(expected)
+      expect(Table.removeAll(expected, keys)).toBe(expected)
+      expect(Table.removeAll(table, present)).toStrictEqual(Table.empty)
+    }))
+  })
+
   it("a change that changes nothing gives the table itself", async () => {
     await fc.assert(fc.property(changes(key), key, (all, other) => {
       const table = after(all)

@@ -29,7 +29,7 @@ import { isOverdue, rowOf } from "./rows.ts"
 import { fromCode } from "./states.ts"
 import { tableFunctions } from "./tables.ts"
 
-const tableDigest = "6e396e9b9fa8"
+const tableDigest = "6a6459639283"
 
 /** Refuses any src/kv/Table.ts but the one that passed its tests. */
 export const checkTable = (sources: Sources): void => {
