@@ -66,8 +66,9 @@ EndsTheSame(swap, k, cell, time) ==
        /\ EndAfter(swap, k, [cell EXCEPT !.value = Written(swap, k, @)], time) = end
 
 (* Trusted: this is true if `versionOf` gives the same version for two stores. *)
-(* A version has the sum of the keys' counts of writes, and the number of keys *)
-(* that are present. `before` and `after` give a key's [count, isPresent].     *)
+(* A version has the epoch, the sum of the keys' counts of writes, and the     *)
+(* number of keys that are present. Within an epoch, no count falls. `before`  *)
+(* and `after` give a key's [count, isPresent].                                *)
 MayHaveOneVersion(keys, before(_), after(_)) ==
   (\A k \in keys : before(k).count <= after(k).count) =>
      /\ \A k \in keys : before(k).count = after(k).count

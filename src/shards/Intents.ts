@@ -2,6 +2,7 @@
  * One shard's side of two-phase commit. Twin of spec/Intents.tla. Coordinator.ts decides which request is sent next,
  * and docs/learn/9-transactions.md explains the protocol.
  */
+import { epochOf } from "../kv/Epochs.ts"
 import { withEnds } from "../kv/expiringKeys.ts"
 import { executeAt, keysOf, livesOf, valueOf } from "../kv/Map.ts"
 import type { Swap } from "../kv/Map.ts"
@@ -84,12 +85,15 @@ export const withWrites = (ledger: Ledger, keys: ReadonlyArray<string>): Ledger 
   return { ...ledger, versions }
 }
 
-/** The same version at two moments means that none of these keys was written or has expired in between. */
+/**
+ * The same version at two moments means that none of these keys was written or has expired in between.
+ * Txn.Epoch: a restored or rebuilt cluster counts the same writes again, but in another epoch.
+ */
 export const versionOf = (store: Store, keys: ReadonlyArray<string>): string => {
   const { kv, ledger } = store
   const writes = keys.reduce((sum, key) => sum + (Table.get(ledger.versions, bucketOf(key)) ?? 0), 0)
   const present = keys.filter((key) => valueOf(kv.data, key) !== null).length
-  return `${ledger.barrier}.${writes}.${present}`
+  return `${epochOf(kv)}.${writes}.${present}`
 }
 
 /** The vote of a slot that is used up; `undefined`: the slot is still open. */

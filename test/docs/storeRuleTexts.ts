@@ -145,6 +145,8 @@ export const topics: ReadonlyArray<Topic> = [
         "If the primary shard has neither a record nor a saved reply any more, the transaction may have committed long ago, or never. Any remaining intents are dropped, since a committed transaction would have none, and the outcome is reported as unknown.",
       "Txn.Version":
         "Every write raises a counter, the *version*, which its key shares with some other keys. A read of several shards compares the versions twice, to learn whether a value changed meanwhile.",
+      "Txn.Epoch":
+        "A version includes its shard's epoch. A restored or rebuilt cluster can reach the same count of writes with other values, and a read that spans both clusters must notice that.",
       "Txn.Rename":
         "A [restore from a backup](../run/backup.md#transactions-after-a-restore) gives unfinished transactions new ids. A coordinator from before the restore then cannot commit or abort a part of them.",
       "Txn.Barrier":

@@ -7,7 +7,7 @@ import type { Outcome } from "../../../src/shards/Coordinator.ts"
 import { homeOf, slotOf } from "../../../src/shards/Ledger.ts"
 import type { Ledger } from "../../../src/shards/Ledger.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
-import { Absent, byName, Cells, Deliver, wantedBy, writtenCell } from "./Transactions.ts"
+import { Absent, byName, Cells, Deliver, InitWorld, wantedBy, writtenCell } from "./Transactions.ts"
 import type { Bounds, Cell, TransactionsWorld as World } from "./Transactions.ts"
 
 type Property = Predicate<World, never, null>
@@ -32,7 +32,7 @@ const isAtomicStep = (bounds: Bounds, before: World, after: World): boolean => {
   const [old, now] = [Cells(bounds, before), Cells(bounds, after)]
   const keys = Object.keys(old)
   if (before.restored !== after.restored)
-    return isDeepStrictEqual(now, Cells(bounds, { ...after, stores: before.backup!.stores }))
+    return isDeepStrictEqual(now, Cells(bounds, { ...after, stores: (before.backup ?? InitWorld(bounds)).stores }))
   const changed = Object.keys(before.results).filter((c) => before.results[c] !== after.results[c])
   if (changed.length === 0) {
     return keys.every((key) =>
@@ -135,6 +135,11 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
       )
   ),
   ofWorld("ReadBesideWrites", (w) => hasRead(w) && w.reader!.moments.length > 1),
+  ofStep(
+    "RebuiltDuringRead",
+    ({ before, label }) =>
+      label.startsWith("RebuildAction") && !hasRead(before) && before.reader?.got.some((got) => got !== null) === true
+  ),
   ofWorld(
     "CommittedTwiceInSession",
     ({ machines, results }) =>

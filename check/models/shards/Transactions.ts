@@ -13,6 +13,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import type { Config, Shard } from "../../../src/shards/Configs.ts"
 import { Begin, RecoverIntent, RecoverRecord, Step, Wanted } from "../../../src/shards/Coordinator.ts"
 import type { Coordinator, Event } from "../../../src/shards/Coordinator.ts"
+import { BeginShardEpoch } from "../../../src/shards/Epochs.ts"
 import {
   departuresOf,
   Forget,
@@ -303,12 +304,26 @@ const EndSession: Action<Shard> = (_, w, s) => {
 const Backup: Action<string> = (_, w) =>
   w.backup !== null || w.restored ? [] : [{ ...w, backup: { stores: w.stores, results: w.results } }]
 
+const inNewEpoch = (bounds: Bounds, store: Store): Content =>
+  BeginShardEpoch({ opened: clientsOf(bounds).length, ...store }, 0)
+
 const Restore: Action<string> = (bounds, w) => {
   if (w.backup === null) return []
   const stores = w.backup.stores
-    .map((store) => Restored({ opened: clientsOf(bounds).length, ...store }))
-    .map(({ kv, ledger }) => ({ kv, ledger }))
+    .map((store) => Restored(inNewEpoch(bounds, store)))
+    .map(({ kv, ledger }) => ({ kv, ledger: ledger! }))
   return [{ ...w, stores, results: w.backup.results, backup: null, restored: true, move: null }]
+}
+
+const Rebuild: Action<string> = (bounds, w) => {
+  if (w.backup !== null || w.restored) return []
+  const used = clientsOf(bounds).filter((c) => w.calls[c] !== null).map((c) => slotOfClient(bounds, c).session)
+  const { results, stores: initial } = InitWorld(bounds)
+  const stores = initial.map((store) => {
+    const { kv } = inNewEpoch(bounds, store)
+    return { ...store, kv: { ...kv, sessions: Table.removeAll(kv.sessions, used) } }
+  })
+  return [{ ...w, stores, results, restored: true, move: null }]
 }
 
 const StartRead: Action<string> = (_, w) =>
@@ -412,6 +427,7 @@ export const Actions: ReadonlyArray<NamedAction> = [
   action("EndSessionAction", "shard", EndSession, "endings"),
   action("BackupAction", "cluster", Backup, "restores"),
   action("RestoreAction", "cluster", Restore),
+  action("RebuildAction", "cluster", Rebuild, "restores"),
   action("StartReadAction", "cluster", StartRead, "reads"),
   action("ReadAction", "shard", ReadShard),
   action("ScanAction", "shard", ScanShard, "reads"),

@@ -191,7 +191,7 @@ export const inSpec: Forms = {
       some(
         "version",
         Opaque,
-        [field(field(store!(), "kv"), "data"), inLedger(store!, "versions"), inLedger(store!, "barrier"), keys!()].map(
+        [field(field(store!(), "kv"), "data"), inLedger(store!, "versions"), keys!()].map(
           fingerprint
         )
       )

@@ -80,6 +80,7 @@ const others: Readonly<Record<string, (of: string) => string>> = {
   EndSession: (of) => `A session expires in shard ${of}`,
   Backup: () => "The operator takes a backup",
   Restore: () => "The operator restores the backup",
+  Rebuild: () => "The operator rebuilds the cluster with empty directories",
   StartRead: () => "A client begins to read all shards",
   Read: (of) => `The reader reads shard ${of}`,
   Scan: (of) => `A client lists the keys of shard ${of}`,

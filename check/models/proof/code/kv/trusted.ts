@@ -146,10 +146,13 @@ const lastingText: Callable = ([kv, time, key]) => lasting(rowIn(kv, "data", key
 const isDoubtful: Callable = ([kv, time, keys]) =>
   exists(elementsOf(keys), (key) => isOverdue(rowIn(kv, "ends", key), toTerm(time, "Int")))
 
-/** Any function of the map, the counts of writes, the barrier and the keys. Swaps.tla says what a version tells. */
+/**
+ * Any function of the map, the counts of writes and the keys. One step reads one epoch, so the epoch need not be an
+ * argument. Swaps.tla says what a version tells.
+ */
 const versionOf: Callable = ([store, keys]) => {
   const [kv, ledger] = [field(toValue(store), "kv"), field(toValue(store), "ledger")]
-  const parts = [field(kv, "data"), field(ledger, "versions"), field(ledger, "barrier"), elementsOf(keys)]
+  const parts = [field(kv, "data"), field(ledger, "versions"), elementsOf(keys)]
   return some("version", Opaque, parts.map(fingerprint))
 }
 
@@ -177,7 +180,7 @@ export const trustedInShards: Readonly<Record<string, Pinned>> = {
   "shards/Configs.holderOf": { digest: "4dc9a9d46998", meaning: holderOf },
   "shards/Configs.shardsOf": { digest: "9adf49024602", meaning: shardsOf },
   "shards/Group.joined": { digest: "0985869a2b97", meaning: joined },
-  "shards/Intents.versionOf": { digest: "958332f1f89e", meaning: versionOf },
+  "shards/Intents.versionOf": { digest: "493e3e8ef469", meaning: versionOf },
   "shards/KeyListing.isPartName": { digest: "01b6d79f08ee", meaning: anyFunction("isPartName", "Bool") },
   "shards/LegacyLocks.isReserved": { digest: "48a942ebebc7", meaning: anyFunction("isReserved", "Bool") },
   "shards/LegacyLocks.takenAmong": { digest: "365957a6d6c0", meaning: anyHolder("takenAmong") },

@@ -81,7 +81,7 @@ describe.each(Object.entries(sources))("Swaps.tla is true of the %s:", (_, { exe
     expect(unmet(evaluator)).toEqual([])
   })
 
-  test("two stores with one version have the same counts, and no key has expired between them", () => {
+  test("two stores with one version have the same epoch and counts, and no key has expired between them", () => {
     const evaluator = evaluatorOf()
     const after = (ledger) => random.percent(50) ? ledger : withWrites(ledger, some(keys))
     const countOf = ({ ledger }, key) => Table.get(ledger.versions, bucketOf(key)) ?? 0
@@ -91,7 +91,8 @@ describe.each(Object.entries(sources))("Swaps.tla is true of the %s:", (_, { exe
     })
     const versionIn = given.keysOf ? versionOf : (store, read) => {
       const versions = tableOf(Object.fromEntries(keys.map((key) => [key, countOf(store, key)])))
-      return evaluator.call("versionOf", { kv: inSpec(store.kv), ledger: { versions, barrier: 0 } }, setOf(read))
+      const kv = { ...inSpec(store.kv), restored: store.kv.restored ?? { epoch: 0, offset: 0 } }
+      return evaluator.call("versionOf", { kv, ledger: { versions } }, setOf(read))
     }
     const outcomes = new Set()
     for (let n = 0; n < 1000; n++) {
@@ -99,6 +100,8 @@ describe.each(Object.entries(sources))("Swaps.tla is true of the %s:", (_, { exe
       const [second, read] = [{ kv: randomStore(), ledger: after(first.ledger) }, some(keys)]
       const mayBe = evaluator.call("MayHaveOneVersion", setOf(read), view(first), view(second))
       outcomes.add(`${versionIn(first, read) === versionIn(second, read)} ${mayBe}`)
+      const rebuilt = { ...first, kv: { ...first.kv, restored: { epoch: 100, offset: 0 } } }
+      expect(versionIn(rebuilt, read)).not.toBe(versionIn(first, read))
     }
     expect([...outcomes].toSorted()).toEqual(["false false", "false true", "true true"])
   })

@@ -61,7 +61,8 @@ const notCovered: Readonly<Record<string, string>> = {
   TX11: "restores",
   TX12: "restores",
   TX13: "liveness",
-  TX14: "liveness"
+  TX14: "liveness",
+  TX19: "rebuilds"
 }
 
 const mutants = transactionsMutants.filter(({ edits }) =>
