@@ -23,7 +23,7 @@ export interface OneShard<E extends Refusal> {
   readonly repliedAt: (shard: Shard) => number
   readonly sessionTimeoutMs: number
   /** The error for an operation that had no effect and will have none. */
-  readonly notDone: (operation: Operation, reason: string) => E
+  readonly notDone: (operation: Operation, reason: string, errorReply?: string) => E
   /** The error for an operation that may have taken effect. */
   readonly unknown: (operation: Operation, reason: string) => E
 }

@@ -15,10 +15,16 @@ export interface Refusal {
   readonly message: string
   /** The message without the words that state the outcome. */
   readonly reason?: string
+  /** The error that a Redis client gets instead of `BUSY`. It begins with its code: `ERR`, `OOM` or `CROSSSLOT`. */
+  readonly errorReply?: string | undefined
 }
 
 /** The refusal of an operation that had no effect. */
-export const notDone = (reason: string): Refusal => ({ _tag: "Unavailable", message: `not done: ${reason}`, reason })
+export const notDone = (reason: string, errorReply?: string): Refusal =>
+  ({ _tag: "Unavailable", message: `not done: ${reason}`, reason, errorReply })
+
+/** The refusal of an operation that exceeds a limit. The reason begins with its code, and is the client's reply. */
+export const rejected = (errorReply: string): Refusal => notDone(errorReply, errorReply)
 
 export interface KeyAccess {
   /** The operation takes effect once, between the call and the response, which comes within `patience` milliseconds. */

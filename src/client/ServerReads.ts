@@ -18,7 +18,7 @@ import { afterEntry, isReadMode } from "./ReadMode.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { unlockedKey } from "./Reservations.ts"
 import type { Reserve } from "./Reservations.ts"
-import { isConverted, isDoubted, isOverBudget } from "./Servers.ts"
+import { errorReplyOf, isConverted, isDoubted, isOverBudget } from "./Servers.ts"
 import type { Servers, Values } from "./Servers.ts"
 
 export interface ServerReadsOptions {
@@ -71,10 +71,10 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
     Effect.map(execute({ op: "get", key: keys[0]! }, deadline), (value) => [value as string | null])
 
   /** An overdue key needs an entry, whose log time then decides the expiry of all keys (T5). */
-  const onRefused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
-    if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
+  const onRefused = (read: Read, reason: string, errorReply?: string): Effect.Effect<Values, Refusal> => {
+    if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason, errorReply))
     if (isPlain(read) && !reason.includes(isOverBudget)) return getByLog(read)
-    if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason))
+    if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason, errorReply))
     return Effect.flatMap(
       execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline),
       () => readLocally({ ...read, hasEntry: true })
@@ -84,8 +84,12 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
   const readRemotely = (read: Read): Effect.Effect<Values, Refusal> =>
     Effect.flatMap(
       othersOf(servers.shardOf?.(read.keys[0]!)).read(read.keys, read.mode, read.deadline, 0),
-      ({ reply, trouble }) =>
-        reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? onLocked(read) : onRefused(read, trouble)
+      ({ errorReply, reply, trouble }) =>
+        reply !== undefined
+          ? Effect.succeed(reply)
+          : trouble === isLocked
+          ? onLocked(read)
+          : onRefused(read, trouble, errorReply)
     )
 
   const onLocked = (read: Read): Effect.Effect<Values, Refusal> => {
@@ -113,7 +117,7 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
       if (localRead === undefined) return onRefused(read, "reads only by its log")
       return Effect.flatMap(localRead, (result) => {
         if (result.type === "replied") return Effect.succeed(result.reply)
-        if (result.type === "refused") return onRefused(read, result.reason)
+        if (result.type === "refused") return onRefused(read, result.reason, errorReplyOf(result.reason))
         return result.type === "busy" && result.locked === true ? onLocked(read) : readRemotely(read)
       })
     })

@@ -6,7 +6,7 @@ import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { Slot } from "../shards/Ledger.ts"
 import { now } from "../wire/Timer.ts"
-import type { Leader } from "./Leader.ts"
+import type { Leader, Trouble } from "./Leader.ts"
 
 export interface Reserved extends Slot {
   /** When the latest request began that the shard is known to have counted as a use of the session. */
@@ -25,8 +25,8 @@ export class TransactionSessions {
     this.#timeoutMs = timeoutMs
   }
 
-  /** The next slot of an idle session or a new one; a string says why no session could be opened. */
-  reserve(deadline: number): Effect.Effect<Reserved | string> {
+  /** The next slot of an idle session or a new one; or why no session could be opened. */
+  reserve(deadline: number): Effect.Effect<Reserved | Trouble> {
     return Effect.suspend(() => {
       const usedAt = now(this.#clock)
       for (let idle; (idle = this.#idle.pop()) !== undefined;) {
@@ -35,7 +35,7 @@ export class TransactionSessions {
       const opened = this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline)
       return Effect.map(
         opened,
-        ({ reply, trouble }) => reply === undefined ? trouble : { session: reply.session, seq: 1, usedAt }
+        (asked) => asked.reply === undefined ? asked : { session: asked.reply.session, seq: 1, usedAt }
       )
     })
   }

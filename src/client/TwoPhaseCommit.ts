@@ -18,6 +18,7 @@ import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
 import { transferTime, withFailure } from "./Leader.ts"
+import type { Trouble } from "./Leader.ts"
 import { perShard } from "./perShard.ts"
 import { probeKey } from "./ShardReplies.ts"
 import { TransactionSessions } from "./TransactionSessions.ts"
@@ -44,15 +45,15 @@ const forgetDelayMs = 50
 /** A home that has not replied for this long is asked before any key is locked. */
 const homeSilenceMs = 1000
 
-/** An event. `trouble` says why the shard did not vote. */
+/** An event. `cause` says why the shard did not vote. */
 interface Reported extends Event {
-  readonly trouble?: string
+  readonly cause?: Trouble
 }
 
 interface Attempted {
   readonly outcome: Outcome
   /** Present: a shard could not be reached or refused, so a retry is pointless. */
-  readonly trouble: string | undefined
+  readonly cause: Trouble | undefined
 }
 
 export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
@@ -71,8 +72,9 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     slot?: Reserved
   ): Effect.Effect<Reported> => {
     const sentAt = now(clock)
-    return Effect.map(leaderOf(shard).transact(request, deadline), ({ puts, reply, trouble }): Reported => {
-      if (reply === undefined) return { type: puts === 0 ? "refused" : "timeout", shard, trouble }
+    return Effect.map(leaderOf(shard).transact(request, deadline), (asked): Reported => {
+      const { puts, reply } = asked
+      if (reply === undefined) return { type: puts === 0 ? "refused" : "timeout", shard, cause: asked }
       if (slot === undefined) return { type: reply, shard }
       if (reply === "unknown") sessionsOf(shard).discard(slot)
       else slot.usedAt = sentAt
@@ -109,7 +111,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     deadline: number
   ): Effect.Effect<Reported> =>
     Effect.flatMap(sessionsOf(shard).reserve(deadline), (slot) => {
-      if (typeof slot === "string") return Effect.succeed<Reported>({ type: "refused", shard, trouble: slot })
+      if ("trouble" in slot) return Effect.succeed<Reported>({ type: "refused", shard, cause: slot })
       const request = {
         type: "prepare",
         id: m.id,
@@ -121,10 +123,10 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     })
 
   /** Why the home does not reply; `undefined`: it does. The log is used only if a read, which needs no fsync, is refused. */
-  const askHome = Effect.fnUntraced(function*(home: Shard, deadline: number): Effect.fn.Return<string | undefined> {
-    const { reply, trouble } = yield* leaderOf(home).read([probeKey(home)], "linearizable", deadline)
-    if (reply !== undefined) return undefined
-    return now(clock) < deadline ? (yield* send(home, { type: "convert" }, deadline)).trouble : trouble
+  const askHome = Effect.fnUntraced(function*(home: Shard, deadline: number): Effect.fn.Return<Trouble | undefined> {
+    const asked = yield* leaderOf(home).read([probeKey(home)], "linearizable", deadline)
+    if (asked.reply !== undefined) return undefined
+    return now(clock) < deadline ? (yield* send(home, { type: "convert" }, deadline)).cause : asked
   })
 
   const attempt = Effect.fnUntraced(function*(
@@ -135,12 +137,12 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     const participants = [...parts.keys()]
     const home = participants.pop()!
     const slot = yield* sessionsOf(home).reserve(deadline)
-    if (typeof slot === "string") return { outcome: "aborted", trouble: slot }
+    if ("trouble" in slot) return { outcome: "aborted", cause: slot }
     // Once `decide` is sent, only the home can end the intents. A dead one would leave other groups' keys locked.
-    let trouble = now(clock) - repliedAt(home) > homeSilenceMs ? yield* askHome(home, deadline) : undefined
-    if (trouble !== undefined) {
+    let cause = now(clock) - repliedAt(home) > homeSilenceMs ? yield* askHome(home, deadline) : undefined
+    if (cause !== undefined) {
       sessionsOf(home).release(slot)
-      return { outcome: "aborted", trouble }
+      return { outcome: "aborted", cause }
     }
     let m = Begin(transactionId(home, slot), participants)
 
@@ -158,7 +160,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       body: next,
       step: (event) => {
         m = Step(m, event)
-        trouble ??= event.trouble
+        cause ??= event.cause
       }
     })
     // The rest runs without the caller, also when the caller is interrupted.
@@ -170,7 +172,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
         return startDetachedTask(finish(m), "end of a transaction", { startImmediately: true })
       })
     )
-    return { outcome: m.outcome, trouble }
+    return { outcome: m.outcome, cause }
   })
 
   const timedOut = (operation: Swap, reason: string): E => {
@@ -181,10 +183,10 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   const swap = Effect.fnUntraced(function*(operation: Swap, deadline: number): Effect.fn.Return<boolean, E> {
     const parts = partsOf(operation, shardOf)
     for (let retries = 0; now(clock) < deadline; retries++) {
-      const { outcome, trouble } = yield* attempt(parts, holdMs(retries) + transferTime(operation), deadline)
+      const { cause, outcome } = yield* attempt(parts, holdMs(retries) + transferTime(operation), deadline)
       if (outcome === "committed" || outcome === "mismatch") return outcome === "committed"
-      if (outcome === "unknown") return yield* Effect.fail(unknown(operation, trouble ?? "the session expired"))
-      if (trouble !== undefined) return yield* Effect.fail(notDone(operation, trouble))
+      if (outcome === "unknown") return yield* Effect.fail(unknown(operation, cause?.trouble ?? "the session expired"))
+      if (cause !== undefined) return yield* Effect.fail(notDone(operation, cause.trouble, cause.errorReply))
     }
     return yield* Effect.fail(timedOut(operation, contended))
   })

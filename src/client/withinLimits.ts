@@ -11,6 +11,6 @@ export const withinLimits = (leader: Leader, limits: Limits): Leader => ({
     const trouble = "swap" in request ? operationProblem(request.swap, limits) : undefined
     return trouble === undefined
       ? leader.transact(request, deadline)
-      : Effect.succeed({ reply: undefined, puts: 0, trouble })
+      : Effect.succeed({ reply: undefined, puts: 0, trouble, errorReply: trouble })
   }
 })

@@ -62,13 +62,14 @@ export const runBatch = (
     try {
       return array(members.map(({ command, words }) => {
         const reply = command.does!(words, view, limits)
-        if ((replied += replyBytes(reply)) + view.writtenBytes > mostBytes) throw new LimitExceeded("too large a batch")
-        if (!intake.budget.admitsValues(replied)) throw new LimitExceeded("no room for the replies of a batch")
+        if ((replied += replyBytes(reply)) + view.writtenBytes > mostBytes)
+          throw new LimitExceeded("ERR too large a batch")
+        if (!intake.budget.admitsValues(replied)) throw new LimitExceeded("OOM no room for the replies of a batch")
         return reply
       }))
     } catch (thrown) {
       // A command with a defect meets it again alone, and the others do not suffer from it.
-      throw thrown instanceof LimitExceeded ? thrown : new LimitExceeded(String(thrown))
+      throw thrown instanceof LimitExceeded ? thrown : new LimitExceeded(`ERR ${String(thrown)}`)
     }
   }
   // The entry repeats each value that the batch has read, even one that DEL alone would never read.

@@ -7,7 +7,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
-import { notDone } from "../../client/Gateway.ts"
+import { notDone, rejected } from "../../client/Gateway.ts"
 import type { Gateway, KeyAccess, Refusal } from "../../client/Gateway.ts"
 import { isOverBudget, ReadMeter } from "../../client/Servers.ts"
 import type { Values } from "../../client/Servers.ts"
@@ -52,7 +52,7 @@ const metered = (budget: ByteBudget, read: Effect.Effect<Values, Refusal>): Effe
     // A read that has had most of the room for itself would fail again.
     Effect.mapError((refusal) =>
       refusal.message.includes(isOverBudget) && total > 0.9 * (ceiling ?? Infinity)
-        ? notDone(`ERR a read of more than ${total} bytes from other servers (--max-old-space-size)`)
+        ? rejected(`ERR a read of more than ${total} bytes from other servers (--max-old-space-size)`)
         : refusal
     ),
     Effect.tap((values) =>

@@ -5,7 +5,7 @@ import * as Latch from "effect/Latch"
 import { describe, expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import type { Front } from "../../../../src/client/Frontend.ts"
-import { notDone } from "../../../../src/client/Gateway.ts"
+import { notDone, rejected } from "../../../../src/client/Gateway.ts"
 import type { Refusal } from "../../../../src/client/Gateway.ts"
 import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import { writes } from "../../../../src/kv/Demands.ts"
@@ -121,7 +121,9 @@ const start = (before: (operation: Operation) => Effect.Effect<void, Refusal> = 
 }
 
 test("at the quota only the writes get OOM, and deletions and reads succeed", async () => {
-  const { gateway, terminal } = start((operation) => writes(operation) ? Effect.fail(notDone("OOM full")) : Effect.void)
+  const { gateway, terminal } = start((operation) =>
+    writes(operation) ? Effect.fail(rejected("OOM full")) : Effect.void
+  )
   gateway.execute({ op: "put", key: "a", value: "1" })
   expect(await terminal.hear(lines("DEL a", "SET b 1", "GET a", "SET c 1"))).toBe(
     lines(":1", "-OOM full", "$-1", "-OOM full")
@@ -166,7 +168,7 @@ test("a full store is asked for few batches", async () => {
   let batches = 0
   const { terminal } = start(({ op }) => {
     if (op === "swap") batches++
-    return Effect.fail(notDone("OOM full"))
+    return Effect.fail(rejected("OOM full"))
   })
   expect(await terminal.hear(lines(...times(200, (n) => `SET k${n} 1`)))).toBe(lines("-OOM full").repeat(200))
   expect(batches).toBe(2)
