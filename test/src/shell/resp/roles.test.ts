@@ -15,7 +15,7 @@ const listed = [...(await terminalOf("administrator").hear("COMMAND\r\n"))
 
 const deniedTo = async (role: Role): Promise<ReadonlyArray<string>> => {
   const replies = await Promise.all(listed.map(({ name }) => terminalOf(role).hear(`${name}\r\n`)))
-  return listed.filter((_, n) => replies[n]!.startsWith("-NOPERM")).map(({ name }) => name)
+  return listed.filter((_, n) => /^-(EXECABORT .*: )?NOPERM /.test(replies[n]!)).map(({ name }) => name)
 }
 
 test("each role is denied exactly the commands that need a higher role", async () => {
