@@ -8,7 +8,7 @@ import { presenceIn } from "../../client/ReadMode.ts"
 import { exceeded, maxDurationMs } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
-import { alone, type Command, ok, releases, seen, shardOfKeys, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { alone, type Command, ok, readModeFor, releases, seen, shardOfKeys, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { onKeys } from "./defineKeyCommand.ts"
 import { deleteInShards } from "./deleteInShards.ts"
@@ -104,8 +104,8 @@ const removed = (view: View, key: Bytes): boolean => {
 
 const removeAll = ([, ...keys]: ReadonlyArray<Bytes>, view: View): RespValue => integer(keys.filter((key) => removed(view, key)).length)
 
-const countPresent: Command["run"] = ([, ...keys], { read }, server) =>
-  seen(keys, { read: presenceIn(read) }, server, (values) => integer(values.filter((value) => value !== null).length))
+const countPresent: Command["run"] = ([, ...keys], client, server) =>
+  seen(keys, presenceIn(readModeFor(client)), server, (values) => integer(values.filter((value) => value !== null).length))
 
 const present = ([, ...keys]: ReadonlyArray<Bytes>, view: View): RespValue => integer(keys.filter((key) => view.get(key) !== null).length)
 
@@ -149,7 +149,7 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     summary: "The value of a key, or null.",
     example: ["k"],
     does: ([, key], view) => valueOrNil(view.get(key!)),
-    run: ([, key], client, server) => seen([key!], client, server, ([value]) => valueOrNil(value!))
+    run: ([, key], client, server) => seen([key!], readModeFor(client), server, ([value]) => valueOrNil(value!))
   }),
 
   SET: onKeys({

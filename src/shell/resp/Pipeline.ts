@@ -16,7 +16,7 @@ import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { startTime } from "../Histogram.ts"
 import { isBlind, readsThatFit, runBatch, shardOfMember } from "./Batch.ts"
 import type { Member } from "./Batch.ts"
-import { alone } from "./Command.ts"
+import { alone, readModeFor } from "./Command.ts"
 import type { Client, Command, Later, Surroundings } from "./Command.ts"
 import { answer, batchable, find } from "./Commands.ts"
 import { withTimeLeft } from "./Deadline.ts"
@@ -113,7 +113,7 @@ export class Pipeline {
       return said.type === "later" ? said.answer : Effect.succeed(said)
     }
     return alone(
-      runBatch(batch.members, server, batch.kind === "reads" ? this.#client.read : "linearizable").pipe(
+      runBatch(batch.members, server, batch.kind === "reads" ? readModeFor(this.#client) : "linearizable").pipe(
         Effect.onExit((exit) => Effect.sync(() => this.#conclude(batch, exit, start))),
         Effect.map(([reply]) => reply!),
         Effect.catch((refusal) => refusal._tag === "Unavailable" ? runAlone() : Effect.fail(refusal))

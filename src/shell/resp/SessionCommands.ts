@@ -51,7 +51,7 @@ import { announceWakeUp, wakeUpsCommand } from "./wakeUps.ts"
 import { flushRole } from "./KeyspaceCommands.ts"
 import { noteSender } from "./senders.ts"
 import { transactionProblem } from "./transactionProblem.ts"
-import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { type Client, type Command, type Later, ok, readModeFor, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { denial } from "../../wire/Authorization.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
@@ -136,8 +136,7 @@ const ask = (request: Request, server: Surroundings, shard?: Shard, client?: Cli
 
 const valueOrNil = (value: string | null): RespValue => value === null ? nil : bulk(value)
 
-/** The modes that need keys, and so cannot become a connection's mode: those of any cluster, and those of a sharded one. */
-const keyedModes = ["ends", ...readModes.map(presenceIn)] as const
+/** The modes that only a sharded cluster has. They need keys, and so cannot become a connection's mode. */
 const shardedModes = [...specialModes, presenceIn("versioned")]
 
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
@@ -246,14 +245,15 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
         openHold(mode, client, server)
         return read(keys, mode, client, server)
       }
-      const keyed = keyedModes.find((one) => one === mode)
-      if (keyed !== undefined && keys.length > 0) return read(keys, keyed, client, server)
+      if (mode === "ends" && keys.length > 0) return read(keys, mode, client, server)
+      const present = readModes.find((one) => presenceIn(one) === mode)
+      if (present !== undefined && keys.length > 0) return read(keys, presenceIn(readModeFor(client, present)), client, server)
       const special = server.front.shards === undefined ? undefined : shardedModes.find((one) => one === mode)
       const fits = special === "scan" ? keys.length === 1 && isScanName(keys[0]!) : keys.length > 0
       if (special !== undefined && fits) return read(keys, special, client, server)
       if (!isReadMode(mode)) return error(`ERR mode is none of ${readModes.join(", ")}`)
-      if (keys.length > 0) return read(keys, mode, client, server)
-      client.read = mode
+      if (keys.length > 0) return read(keys, readModeFor(client, mode), client, server)
+      client.chosenReadMode = mode
       return ok
     }
   },

@@ -1,5 +1,5 @@
 /** Defines a key command by its effect on a view of the store, so that it runs both alone and inside a transaction. */
-import { alone, type Command, keysIn, seen } from "./Command.ts"
+import { alone, type Command, keysIn, readModeFor, seen } from "./Command.ts"
 import { View } from "./TransactionView.ts"
 
 /**
@@ -22,7 +22,7 @@ export const onKeys = (
     }
     return seen(
       keys,
-      readsExpiryTimes ? { read: "ends" } : client,
+      readsExpiryTimes ? "ends" : readModeFor(client),
       server,
       (values) =>
         does(words, new View(new Map(keys.map((key, n) => [key, values[n]!])), readsExpiryTimes), server.limits)

@@ -18,7 +18,7 @@ import { RedisClient } from "./RedisClient.ts"
 import { limits } from "./Server.ts"
 import { Process } from "./Sockets.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
-import type { Workload } from "./Workload.ts"
+import type { Task, Workload } from "./Workload.ts"
 
 /** A request of a client that vanishes gets this long, at most: about what a cross-shard transaction takes. */
 const vanishWithinMs = 30
@@ -156,7 +156,14 @@ export class Clients {
   workAlone(): Effect.Effect<void> {
     return Effect.forEach(
       [1, 2],
-      () => Effect.all([this.#interruptWrites(), this.#raceExpiry(), this.#raceWatches(), this.#overwriteWatched()]),
+      () =>
+        Effect.all([
+          this.#interruptWrites(),
+          this.#raceExpiry(),
+          this.#raceWatches(),
+          this.#overwriteWatched(),
+          this.#watchWithStaleReads()
+        ]),
       { discard: true }
     )
   }
@@ -243,6 +250,33 @@ export class Clients {
         }
       }))
     )
+  })
+
+  /**
+   * A client of each server has chosen stale reads, and updates one key under WATCH. It reads only while it watches, so
+   * the history must stay linearizable, although a follower learns of each write later than the leader.
+   */
+  readonly #watchWithStaleReads = Effect.fnUntraced({ self: this }, function*() {
+    const [chance, workload, world] = [this.#chance, this.#workload, this.#world]
+    const [key] = workload.newFamily("mixed", 2).keys as [string]
+    const get = ["GET", key]
+    const reads: ReadonlyArray<Task> = [
+      { commands: [get] },
+      { commands: [["MGET", key, key]] },
+      { commands: [get, get, get], pipeline: "reads" }
+    ]
+    const update = Effect.fnUntraced(function*(client: RedisClient): Effect.fn.Return<void> {
+      yield* client.send([["LOCKSTEP.READ", "stale"]])
+      for (let n = 0; n < 6 && !client.isBroken; n++) {
+        const read = Effect.map(client.perform(reads[n % reads.length]!), ({ type }) => {
+          if (type === "done") world.happens("readsOfStaleWatchers")
+        })
+        const commands = [["SET", key, workload.value(key)], get]
+        yield* client.perform({ commands, watched: [key] }, read)
+        yield* Effect.sleep(chance.between(0, 8))
+      }
+    })
+    yield* Effect.forEach(world.ids, (id) => this.withRedis(update, [id]), { concurrency: "unbounded", discard: true })
   })
 
   /** One client sends these commands, one after the other. */

@@ -16,6 +16,7 @@ export const gates: ReadonlyArray<string> = [
   ...["reads", "counter", "mixed"].map((name) => `pipelines.${name}`),
   "watchAborts",
   "watchCommits",
+  "readsOfStaleWatchers",
   "disabledScripts",
   "oversizedCommands",
   "reservedKeys",

@@ -23,6 +23,7 @@ describe("A known bug", () => {
     "recreated-group",
     "endless-lease",
     "unapplied-write",
+    "stale-watcher",
     "torn-delete",
     "torn-exists",
     "listed-flush",

@@ -163,6 +163,12 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: wrongReply,
     edits: [edit(multi, "client.watched.add(gateway, added,", "client.watched.add(gateway, added.slice(0, 1),")]
   },
+  "stale-watcher": {
+    title: "a connection that has chosen stale reads gets a value from before its WATCH",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit("src/shell/resp/Command.ts", `client.watched === undefined ? asked : "linearizable"`, "asked")]
+  },
   "kept-hold": {
     title: "a server does not tell the leader that a WATCH has ended",
     profile: "contention",

@@ -3,13 +3,14 @@
 // between a command's read and its write.
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
-import { expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { readModeOf } from "../../../../src/client/ReadMode.ts"
+import { readModeOf, withoutPresence } from "../../../../src/client/ReadMode.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { bytesLimit } from "../../../../src/shell/resp/Command.ts"
+import { table } from "../../../../src/shell/resp/Commands.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
-import { MemoryGateway, serverOf, Terminal, testClient, testLimits } from "./fakes.ts"
+import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testLimits, testServer } from "./fakes.ts"
 
 type Words = ReadonlyArray<string>
 
@@ -194,9 +195,55 @@ test("WATCH and EXEC ask the leader, also on a connection that has asked for sta
   const modes: Array<string> = []
   const { read } = gateway.service
   Object.assign(gateway.service, { read: ((...args) => (modes.push(args[2]), read(...args))) satisfies typeof read })
-  const terminal = new Terminal(serverOf(gateway), { ...testClient(), read: "stale" })
+  const terminal = new Terminal(serverOf(gateway), { ...testClient(), chosenReadMode: "stale" })
   await replyTo(terminal, "WATCH k\r\nMULTI\r\nEXEC\r\n", "+OK\r\n+OK\r\n*0\r\n".length)
   expect(modes.map(readModeOf)).toEqual(["linearizable", "linearizable"])
+})
+
+describe.each(["stale", "lease"])("a connection that has chosen %s reads", (chosen) => {
+  /** Returns a function that sends commands, and gives the modes of the reads that they cause. */
+  const start = async () => {
+    const gateway = new MemoryGateway()
+    const modes: Array<string> = []
+    const read = (
+      keys,
+      timeoutMs,
+      mode = "linearizable"
+    ) => (modes.push(mode), gateway.service.read(keys, timeoutMs, mode))
+    const front = {
+      ...memoryReplica(),
+      read: (keys, mode, _, reply) => (modes.push(mode), reply(keys.map(() => null)))
+    }
+    const terminal = new Terminal(testServer({ ...gateway.service, read }, memoryReplica(), front))
+    await terminal.hear(`LOCKSTEP.READ ${chosen}\r\n`)
+    return async (commands: string): Promise<ReadonlyArray<string>> => {
+      await terminal.hear(commands)
+      return modes.splice(0).map(withoutPresence)
+    }
+  }
+
+  test("reads linearizably while it watches a key: with every command, alone and in a pipeline", async () => {
+    const examples = [...table]
+      .filter(([name, { keys, writes }]) => keys !== undefined && writes !== true && !/^(WATCH|LOCKSTEP)/.test(name))
+      .map(([name, { example }]) => encodeCommand([name, ...example]))
+    expect(examples.length).toBeGreaterThan(10)
+    const named = [`LOCKSTEP.READ ${chosen} k\r\n`, `LOCKSTEP.READ present-${chosen} k\r\n`]
+    for (const command of [...examples, ...named]) {
+      for (const count of [1, 3]) {
+        const modesOf = await start()
+        const [, ...modes] = await modesOf(`WATCH other\r\n${command.repeat(count)}`)
+        expect(modes, command).not.toEqual([])
+        expect(modes, command).not.toContain(chosen)
+      }
+    }
+  })
+
+  test.each(["UNWATCH", "MULTI\r\nEXEC", "MULTI\r\nDISCARD", "EXEC x"])("has that mode again after %j", async (end) => {
+    const modesOf = await start()
+    await modesOf(`WATCH k\r\n${end}\r\n`)
+    expect(await modesOf("GET k\r\n")).toEqual([chosen])
+    expect(await modesOf("GET k\r\nGET k\r\n")).toEqual([chosen])
+  })
 })
 
 test("a WATCH that fails keeps the keys that were watched before", async () => {
