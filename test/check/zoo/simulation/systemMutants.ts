@@ -120,7 +120,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     edits: [
       edit(
         keyCommands,
-        "seen(keys, { read: presenceIn(read) }, server, (values) => integer(values.filter((value) => value !== null).length))",
+        "seen(keys, presenceIn(readModeFor(client)), server, (values) => integer(values.filter((value) => value !== null).length))",
         `alone(Effect.map(
           Effect.forEach(keys, (key) => server.gateway.read([key])),
           (all) => integer(all.filter(([value]) => value !== null).length)
