@@ -16,7 +16,6 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   // The client library.
   "entries/client.ts#*": [
     "src/kv/Locks.ts#Renew",
-    "src/kv/Locks.ts#Release",
     "src/kv/Locks.ts#Guarded",
     "src/shards/shardOf.ts#bytesOf",
     "src/shards/shardOf.ts#shardOf"

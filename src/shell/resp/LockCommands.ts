@@ -15,6 +15,7 @@ import {
   Owned,
   ownerKey,
   ownerRecord,
+  Release,
   Take,
   ticketOf,
   ticketTtl,
@@ -34,11 +35,12 @@ interface LockRequest {
   readonly ephemeral: boolean
 }
 
-/** A ticket that stays behind is an effect of the command. */
-const afterTicket = (refusal: Refusal): Refusal => {
-  const { reason = refusal.message } = refusal
-  return { ...refusal, _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}`, reason }
-}
+/** A command whose ticket may stay behind has had an effect. */
+const asUnknown = ({ message, reason = message }: Refusal): Refusal => ({
+  _tag: "OutcomeUnknown",
+  message: `outcome unknown: ${reason}`,
+  reason
+})
 
 /**
  * Renews or acquires the lock; `undefined` if another client has changed it meanwhile. A ticket has an owner too, so a
@@ -68,7 +70,15 @@ const attempt = Effect.fnUntraced(function*(
   if (!needsTicket(held, greatest)) return yield* take(held)
   const ticket = yield* newTicket
   const isHeld = yield* gateway.execute(Owned(name, owner, ticket, Hold(name, ticket, ticketTtl(ttlMs))), left())
-  return isHeld ? yield* Effect.mapError(take(ticket), afterTicket) : undefined
+  if (!isHeld) return undefined
+  return yield* Effect.catch(
+    take(ticket),
+    (refusal) =>
+      Effect.matchEffect(gateway.execute(Release(name, ticket), left()), {
+        onSuccess: () => Effect.fail(refusal),
+        onFailure: () => Effect.fail(asUnknown(refusal))
+      })
+  )
 })
 
 const lock = Effect.fnUntraced(

@@ -1,9 +1,12 @@
 // Goal: an ephemeral lock leaves no key, and its tokens grow into those of an ordinary lock. Method: a store in memory.
+import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
+import { rejected } from "../../../../src/client/Gateway.ts"
 import { tokenBase } from "../../../../src/kv/Epochs.ts"
 import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import { tagOf } from "../../../../src/shards/shardOf.ts"
 import { runDialogue } from "./dialogue.ts"
+import { MemoryGateway, testServer } from "./fakes.ts"
 
 const lock = (owner: string): string => `LOCKSTEP.LOCK l ${owner} 1000 ephemeral`
 const token = (count: number): string => `:${tokenBase + count}`
@@ -46,6 +49,15 @@ test("tokens grow across a flush, and an owner whose token key is gone gets a ne
     ["LOCKSTEP.LOCK l b 1000", token(3)],
     ["LOCKSTEP.LOCK l b 1000", token(3)]
   ]))
+
+test.each([[false, "-OOM full", ":0"], [true, "-UNKNOWN outcome unknown: OOM full", ":1"]])(
+  "a refused draw releases its ticket, or else has an unknown outcome (release fails: %s)",
+  (isReleaseRefused, reply, exists) => {
+    const refused = Effect.fail(rejected("OOM full"))
+    const { service } = new MemoryGateway(({ to }) => isReleaseRefused && to?.[0]?.[1] === null ? refused : Effect.void)
+    return runDialogue([[lock("a"), reply], ["EXISTS l", exists]], testServer({ ...service, draw: () => refused }))
+  }
+)
 
 test("an owner finishes an acquisition that has left its ticket", () =>
   runDialogue([
