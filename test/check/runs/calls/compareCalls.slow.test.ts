@@ -29,7 +29,7 @@ test.each([
   ],
   ["spec/Alone.tla", "{}, TRUE)", "{}, FALSE)", /^GoOnAlone .* result\.resetElectionTimer is TRUE/],
   ["spec/Sessions.tla", "Max({kv.time, reading})", "reading", /^apply .* result\.kv\.time is \d{13}/],
-  ["spec/LockRules.tla", "10 * token > tokenRange", "10 * token >= tokenRange", /^Guarded .* result\.from\[1\]\[1\]/],
+  ["spec/LockRules.tla", "tokenRange \\div 10000", "tokenRange \\div 10001", /^isForeign .* result is/],
   ["spec/Group.tla", "after.data # before.data", "FALSE", /^Serve .*\.ledger\.versions/]
 ])("a mistake in %s at %s is named, and its seed repeats it", async (file, from, to, message) => {
   const check = async () =>
@@ -52,7 +52,8 @@ test.each([
   ["spec/Controller.tla", "event.response # Nil", 'Len("a") = 1', "expected a sequence"],
   ["spec/Vouch.tla", "s.currentTerm = term", "s.nothing = term", "a value has no field nothing"],
   ["spec/Vouch.tla", "s.currentTerm = term", "Vouches(s, term)", "Maximum call stack"],
-  ["spec/Coordinator.tla", "Wanted(m) ==", " Wanted(m) ==", "a definition must begin in the first column"],
+  // The preceding definition is evaluated first, and now ends with the indented one.
+  ["spec/Coordinator.tla", "Wanted(m) ==", " Wanted(m) ==", 'unexpected "Wanted"'],
   ["spec/Watch.tla", "Visible(g) ==", " Visible(g) ==", "a definition must begin in the first column"],
   // These values are computed only during the comparison.
   ["spec/Server.tla", "forAll({}, 0),", "[j \\in {id} |-> j + 1],", "expected a number"],

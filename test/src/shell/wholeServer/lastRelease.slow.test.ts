@@ -230,7 +230,9 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
           await until(
             `a token from ${id}`,
             async () =>
-              /^:/.test(replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"]))
+              (replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"])).startsWith(
+                ":"
+              )
           )
         }
         expect(new Set(replies).size).toBe(1)

@@ -23,7 +23,7 @@ describe("The whole system in a simulation", () => {
   })
 
   it("goes on after an undecided run, and is undecided in the end", { timeout: 300_000 }, async () => {
-    const options = { servers: 1, runs: 2, seed: 1, profile: "stall", searchBytes: 1 } as const
+    const options = { servers: 1, runs: 2, seed: 3, profile: "stall", searchBytes: 1 } as const
     const { failure, richness, runs } = await fuzzSystem(options)
     expect([runs, richness["undecidedRuns"]]).toEqual([2, 2])
     expect(failure).toMatchObject({ property: "LinearizabilityUndecided", path: "0" })
