@@ -45,7 +45,10 @@ describe("a correct machine", () => {
   it("passes, and the result counts the events of the runs", async () => {
     const invariants = {
       atMostFull: (state: object) => Object.keys(state).length <= 4,
-      onlyAsserts: (state: object) => void expect(state).not.toHaveProperty("3A")
+      onlyAsserts: (state: object) => {
+        expect(state).not.toHaveProperty("3A")
+        return true
+      }
     }
     const result = await simulate(seats, { commands: bookings, invariants, seed: 1, runs: 8 })
     const { commandsInBothVersions, commandsInFreshProcess, throws, unanswered: _, ...met } = result
@@ -213,10 +216,10 @@ describe("a violated invariant", () => {
 
   it.each([
     ["is violated in the initial state", () => false],
-    ["expected 1 to be +0", ({ total }: Total) => expect(total).toBe(0)],
-    ["by { total: 1 }: it returns undefined there", ({ total }: Total) => [total].find((n) => n === 0)?.toFixed()],
-    ["in the initial state: it returns undefined there", ({ total }: Total) => [total].find((n) => n > 0)],
-    ["is violated by { total: 1 }", ({ total }: Total) => total === 0 ? undefined : null],
+    ["expected 1 to be +0", ({ total }: Total) => expect(total).toBe(0) ?? true],
+    ["is violated in the initial state: it returns undefined", ({ total }: Total) => void (total < 3)],
+    ["by { total: 1 }: it returns undefined", ({ total }: Total) => [total].find((n) => n === 0)?.toFixed()],
+    ["is violated by { total: 1 }", ({ total }: Total) => total === 0 ? true : null],
     ["is violated by { total: 1 }", ({ total }: Total) => Number(total === 0)],
     ["returns a promise", ({ total }: Total) => total === 0 || runInNewContext("Promise.resolve(false)")],
     ["is violated by { total: 1 }", ({ total }: Total) => Option.liftPredicate(total, (n) => n === 0)],
