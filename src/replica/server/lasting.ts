@@ -18,7 +18,10 @@ export interface Life<State, Request, Reply, Gauges extends string> {
 }
 
 export interface Server<State, Request, Reply, Gauges extends string> {
-  /** Until the server's disk is admitted, `id` may change, `applied` waits, and requests and reads find no leader. */
+  /**
+   * Until the server's disk is admitted, `id` may change, `applied` waits, and requests and reads find no leader. Each
+   * effect looks the replica up when it runs, so a retry reaches one that has started meanwhile.
+   */
   readonly replica:
     & Pick<
       RunningReplica<State, Request, Reply, Gauges>,
@@ -72,13 +75,14 @@ export class Lasting<State, Request, Reply, Gauges extends string> {
         get id() {
           return life().replica.id
         },
-        ask: (request, timeoutMs) => life().replica.ask(request, timeoutMs),
+        ask: (request, timeoutMs) => Effect.suspend(() => life().replica.ask(request, timeoutMs)),
         status: Effect.suspend(() => life().replica.status),
         snapshot: Effect.suspend(() => life().replica.snapshot),
-        reconfigure: (request) => life().replica.reconfigure(request),
+        reconfigure: (request) => Effect.suspend(() => life().replica.reconfigure(request)),
         hasOtherDisk: (id) => life().hasOtherDisk(id),
-        transfer: (to) => life().replica.transfer(to),
-        read: (mode, view) => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null }),
+        transfer: (to) => Effect.suspend(() => life().replica.transfer(to)),
+        read: (mode, view) =>
+          Effect.suspend(() => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null })),
         applied: Effect.flatMap(unlessFailed, ({ applied }) => applied),
         subscribe: (subscriber) => {
           this.#subscribers.add(subscriber)

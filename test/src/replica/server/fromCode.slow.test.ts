@@ -68,3 +68,12 @@ it("a member that has lost its disk is not added again, but replaced", { timeout
   await s1.replaceMember("s3")
   expect(await voters()).toEqual(["s1", "s2", "s3.3"])
 })
+
+it("read() and states() succeed if they are called before the other founder has started", async () => {
+  const site = await Site.make()
+  const cluster = site.file("two.json", ["s1", "s2"])
+  const s1 = await site.start({ data: "s1", id: "s1", cluster })
+  const calls = Promise.all([s1.read((sum) => sum), s1.states()[Symbol.asyncIterator]().next()])
+  await site.start({ data: "s2", id: "s2", cluster })
+  expect(await calls).toMatchObject([0, { value: { state: 0 } }])
+})
