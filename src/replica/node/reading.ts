@@ -1,6 +1,7 @@
 /** Reads at any server, and the streams that follow a node. */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
+import { epochOf } from "../../kv/Epochs.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import type { Readable } from "../../shell/replica/Replicated.ts"
 import { Unavailable } from "./errors.ts"
@@ -32,14 +33,26 @@ type Found<State> = StateAt<Hosted<State>> & ReadContext
 /** `follower` is linearizable at any server. */
 type Mode = "follower" | "stale"
 
-export interface Leadership {
-  /** Whether this server leads, as far as it knows. A deposed leader learns of its successor with a delay. */
-  readonly isLeader: boolean
-  /** A fencing token: a term has at most one leader, and a later leader has a higher term. */
+interface KnownLeader {
+  /** A term has at most one leader. Terms repeat after a restore, so fence with `token`. */
   readonly term: Term
   /** `null` unless this server has heard from the leader within twice the maximum election timeout. */
   readonly leader: ServerId | null
 }
+
+interface Leading extends KnownLeader {
+  /** A majority has confirmed this leader. A deposed leader learns of its successor with a delay. */
+  readonly isLeader: true
+  /** A fencing token: each later leader of the group has a greater one, also after a restore. */
+  readonly token: number
+}
+
+interface NotLeading extends KnownLeader {
+  readonly isLeader: false
+  readonly token: null
+}
+
+export type Leadership = Leading | NotLeading
 
 type Reader<State> = Pick<Readable<Hosted<State>, never, unknown>, "id" | "read">
 
@@ -132,23 +145,27 @@ export const statesOf = <State, A extends StateAt<Hosted<unknown>>>(
 /** The silence of a leader is no event, so the stream looks at the status this often. */
 const contactCheckMs = 100
 
-export const leadershipOf = (
-  replica: Pick<Readable<unknown, never, unknown>, "status">,
+export const leadershipOf = <State>(
+  replica: Pick<Readable<Hosted<State>, never, unknown>, "read" | "status">,
   view: View<unknown>
 ): Stream.Stream<Leadership, Stopped> =>
-  following<Leadership>(Effect.fnUntraced(function*(last) {
+  following<Leadership>(Effect.fnUntraced(function*(last): Effect.fn.Return<Leadership, Stopped> {
     for (;;) {
       const { id, leader: live } = yield* replica.status
       const { leader: known, stopped } = view
       const term = view.applied?.term
       if (stopped !== undefined) {
         // A leader that stops says so, before the stream ends.
-        return last?.isLeader ? { isLeader: false, term: term ?? last.term, leader: null } : yield* stopped
+        return last?.isLeader ? { isLeader: false, term: term ?? last.term, leader: null, token: null } : yield* stopped
       }
       const leader = known === live ? known : null
-      if (term !== undefined && (last?.term !== term || last.leader !== leader))
-        return { isLeader: leader === id, term, leader }
       const changed = view.until(() => view.leader !== known || view.applied?.term !== term || view.stopped)
+      if (term !== undefined && (last?.term !== term || last.leader !== leader)) {
+        if (leader !== id) return { isLeader: false, term, leader, token: null }
+        // The read confirms the leader, and sees the entry that begins the epoch of a restore.
+        const epoch = yield* Effect.raceFirst(Effect.as(changed, undefined), replica.read("linearizable", epochOf))
+        if (epoch?.type === "replied") return { isLeader: true, term, leader, token: epoch.reply + term }
+      }
       yield* Effect.timeoutOption(changed, contactCheckMs)
     }
   }))

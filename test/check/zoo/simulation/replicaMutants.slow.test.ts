@@ -18,6 +18,7 @@ describe("A bug injected into lockstep/replica", () => {
 
 describe("A scripted scenario detects the bug", () => {
   const surveyor = "src/replica/versions/Surveyor.ts"
+  const reading = "src/replica/node/reading.ts"
   const bugs = [{
     title: "a new survey keeps the reports of the last one",
     edit: { file: surveyor, from: "Record(NewSurvey(round), id,", to: "Record({ ...survey, round }, id," },
@@ -33,6 +34,16 @@ describe("A scripted scenario detects the bug", () => {
     edit: { file: "src/replica/node/forwarding.ts", from: `arrival !== "new"`, to: `arrival === "unknown"` },
     story: "late copy",
     outcomes: { right: 1, wrong: 11 }
+  }, {
+    title: "a leader's token is only its term",
+    edit: { file: reading, from: "token: epoch.reply + term", to: "token: term" },
+    story: "restores",
+    outcomes: { right: true, wrong: false }
+  }, {
+    title: "a leader gets a token without a majority",
+    edit: { file: reading, from: `read("linearizable", epochOf)`, to: `read("stale", epochOf)` },
+    story: "isolated leader",
+    outcomes: { right: null, wrong: 1 }
   }] as const
 
   it.each(bugs)("if $title", slow, ({ edit, outcomes, story }) => {

@@ -1,12 +1,13 @@
 /**
- * Stories that `simulate` does not draw: rollbacks, and a refusal that ends. `replicaStories.ts '"NAME"'` prints the
- * outcome of one as JSON, for a process that has loaded a mutant.
+ * Stories that `simulate` does not draw: rollbacks, restores, and a refusal that ends. `replicaStories.ts '"NAME"'`
+ * prints the outcome of one as JSON, for a process that has loaded a mutant.
  */
 import * as Effect from "effect/Effect"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { programOf } from "../../../../src/replica/machine/descriptions.ts"
 import { Same } from "../../../../src/replica/machine/Versions.ts"
 import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
+import { leadersAcrossRestores, tokenOfIsolatedLeader, tokensGrow } from "../../../src/replica/node/tokens.ts"
 import { adder, onVirtualNodes } from "../../../src/replica/node/virtualNodes.ts"
 import { onGroup } from "../../../src/replica/versions/group.ts"
 import { book, v1, v2 } from "../../../src/replica/versions/seats.ts"
@@ -53,7 +54,9 @@ const sumAfterRefusal = (): number | undefined => {
 export const stories = {
   "early report": () => hasMovedAfterRollback(1),
   "late report": () => hasMovedAfterRollback(4 * roundMs),
-  "late copy": sumAfterRefusal
+  "late copy": sumAfterRefusal,
+  "restores": () => tokensGrow(leadersAcrossRestores()),
+  "isolated leader": tokenOfIsolatedLeader
 }
 
 if (process.argv[1] === import.meta.filename) {

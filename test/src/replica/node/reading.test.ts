@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Stream from "effect/Stream"
 import { expect, it } from "vitest"
+import { leadersAcrossRestores, tokenOfIsolatedLeader, tokensGrow } from "./tokens.ts"
 import { adder, onVirtualNodes } from "./virtualNodes.ts"
 
 const collected = <A, E>(stream: Stream.Stream<A, E>) => Effect.forkScoped(Stream.runCollect(stream))
@@ -92,10 +93,11 @@ it("the streams fail with the cause of a failed replica", () =>
       expect(yield* Effect.flip(Fiber.join(stream))).toMatchObject({ _tag: "Stopped", cause })
   }))
 
-it("leadership() tells a leader that it is deposed or closed, and gives its successor a higher term", () =>
+it("leadership() tells a leader that it is deposed or closed, and gives its successor a higher token", () =>
   onVirtualNodes(adder, function*(group) {
     const [old] = yield* group.elected
     const ofOld = yield* collected(old.node.leadership)
+    yield* Effect.sleep(100)
     group.isolated.add(old.id)
     const [next] = yield* group.elected
     const ofNext = yield* collected(next.node.leadership)
@@ -107,9 +109,19 @@ it("leadership() tells a leader that it is deposed or closed, and gives its succ
     const [first, second] = [yield* Fiber.join(ofOld), yield* Fiber.join(ofNext)]
     expect(second.map(({ isLeader }) => isLeader)).toEqual([true, false])
     expect(first.slice(0, 2)).toMatchObject([{ isLeader: true, leader: old.id }, { isLeader: false, leader: null }])
-    expect(first.at(-1)).toEqual({ isLeader: false, leader: next.id, term: second[0]!.term })
-    expect(second[0]!.term).toBeGreaterThan(first[0]!.term)
+    expect(first.at(-1)).toEqual({ isLeader: false, leader: next.id, term: second[0]!.term, token: null })
+    expect(second[0]!.token).toBeGreaterThan(first[0]!.token!)
   }))
+
+it("the token of leadership() grows across restores, which repeat terms", () => {
+  const leaders = leadersAcrossRestores()
+  expect(leaders.at(-1)!.term).toBeLessThan(leaders.at(-2)!.term)
+  expect(tokensGrow(leaders)).toBe(true)
+})
+
+it("leadership() gives no token to a leader that no majority confirms", () => {
+  expect(tokenOfIsolatedLeader()).toBeNull()
+})
 
 it("leadership() stops naming a silent leader within its term, and names it again when it is heard", () =>
   onVirtualNodes(adder, function*(group) {

@@ -15,6 +15,7 @@ import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import type { StateMachine } from "../../../../src/replica/defineMachine.ts"
 import type { NodeOptions } from "../../../../src/replica/node/makeNode.ts"
 import { startReplica } from "../../../../src/replica/node/startReplica.ts"
+import { proposeEpoch, restoredRecord } from "../../../../src/shell/backup/firstStart.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { StorageRecord } from "../../../../src/shell/Storage.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
@@ -46,6 +47,8 @@ export interface Group<S, C, R> {
   machine: StateMachine<S, C, R>
   /** Starts a server, on its earlier disk if it has one. A server after s3 waits to be added. */
   readonly start: (id: string) => Effect.Effect<Member<S, C, R>>
+  /** Closes all servers, and starts the founders from a backup of term 1 that has no state. */
+  readonly restore: Effect.Effect<void>
   /** Waits for a leader among the connected servers, and returns it before the others. */
   readonly elected: Effect.Effect<readonly [leader: Member<S, C, R>, ...Array<Member<S, C, R>>]>
   /** The servers that no message reaches or leaves. */
@@ -94,6 +97,7 @@ export const onVirtualNodes = <S, C, R>(
       })
     const scope = Scope.makeUnsafe()
     const storage = yield* Layer.buildWithScope(layerMemory(disks.get(id)!), scope)
+    yield* Effect.provideContext(proposeEpoch(id), storage)
     const own = { ...configuration, servers: servers.includes(id) ? servers : [] }
     const started = yield* startReplica(group.machine, id, own, { ...options, addresses }).pipe(
       Effect.provideContext(storage),
@@ -121,7 +125,15 @@ export const onVirtualNodes = <S, C, R>(
     }
   }).pipe(Effect.orDie)
 
-  const group: Group<S, C, R> = { machine, members, start, elected, isolated, copies: () => [1] }
+  const restore = Effect.gen(function*() {
+    yield* Effect.forEach([...members.values()], ({ close }) => close)
+    // The messages in flight belong to the former cluster.
+    yield* Effect.sleep(1000)
+    for (const id of servers) disks.set(id, [restoredRecord({ index: 1, term: 1, members: servers })])
+    yield* Effect.forEach(servers, start)
+  })
+
+  const group: Group<S, C, R> = { machine, members, start, restore, elected, isolated, copies: () => [1] }
   const program = Effect.gen(function*() {
     yield* Effect.forEach(servers, start)
     yield* Effect.gen(() => scenario(group))
