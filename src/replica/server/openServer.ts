@@ -92,8 +92,7 @@ export const openServer = <State, Command, Result>(
     if (problem !== undefined) return yield* new StartError({ message: `machine: ${problem}` })
     const server = yield* serverFor(machine.name, options)
     const guard = replayGuard(machine, server.folder)
-    const { refusing, warn } = keyGuard(machine, server.id)
-    yield* warn
+    const refusing = yield* keyGuard(machine, server)
     // A server with a new disk has no replica until it is admitted.
     let canDeletePrevious = Effect.succeed(machine.previous === undefined)
     const scope = yield* Scope.fork(yield* Effect.scope)
@@ -104,7 +103,7 @@ export const openServer = <State, Command, Result>(
       gate: Effect.fnUntraced(function*(running) {
         yield* startTask(guard.discard(running), "deletion of old outcomes")
         yield* snapshotOnClose(machine, server.file.configuration, running)
-        const versioned = yield* withVersions(machine, refusing(running), yield* Mail)
+        const versioned = yield* withVersions(machine, running, yield* Mail)
         canDeletePrevious = versioned.canDeletePrevious
         return refusing(versioned)
       })

@@ -1,5 +1,6 @@
 import * as HashSet from "effect/HashSet"
 import * as Schema from "effect/Schema"
+import { existsSync } from "node:fs"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { start } from "../../../../src/replica/node/start.ts"
@@ -34,31 +35,37 @@ const watchLog = (): () => string => {
   return () => spy.mock.calls.join("\n")
 }
 
-it("a new group of three refuses class keys at every server, and begins once they are a Struct", async () => {
-  const [site, log] = [await Site.make(), watchLog()]
-  const cluster = site.file("three.json", ids)
-  const nodes = await Promise.all(ids.map((id) => serve(site, byClass, id, { cluster })))
-  const refusal = /seats cannot begin a group of several servers: .*state.taken .*Schema.Struct/
-  for (const node of nodes) await expect(node.submit(new Seat({ n: 1 }))).rejects.toThrow(refusal)
-  expect(log()).toMatch(refusal)
-  await Promise.all(nodes.map((node) => node.close()))
+const refusal = /seats is safe only on a single server: .*state.taken .*Schema.Struct/
 
-  const [first] = await Promise.all(ids.map((id) => serve(site, byStruct, id, { cluster })))
-  expect(await first!.submit({ n: 1 })).toBe(0)
-})
+it.each([[ids, false], [ids, true], [["s1"], true]])(
+  "a server with class keys does not start with the servers %o and join: %s, and creates no directory",
+  async (servers, join) => {
+    const site = await Site.make()
+    await expect(serve(site, byClass, "s1", { cluster: site.file("cluster.json", servers), join }))
+      .rejects.toMatchObject({ _tag: "StartError", message: expect.stringMatching(refusal) })
+    expect(existsSync(site.path("s1"))).toBe(false)
+  }
+)
 
-it("an existing group of three only warns, also at a server whose directory is empty", async () => {
-  const [site, log] = [await Site.make(), watchLog()]
-  const cluster = site.file("three.json", ids)
-  const old = await Promise.all(ids.map((id) => serve(site, byStruct, id, { cluster })))
+it("a version that adds class keys does not start in a running group, and one that removes them does", async () => {
+  const site = await Site.make()
+  watchLog()
+  const [pair, cluster] = [["s1", "s2"], site.file("two.json", ["s1", "s2"])]
+  const old = await Promise.all(pair.map((id) => serve(site, byStruct, id, { cluster })))
   await old[0]!.submit({ n: 1 })
   await Promise.all(old.map((node) => node.close()))
 
-  const [first] = await Promise.all(["s1", "s2"].map((id) => serve(site, byClass, id, { cluster })))
-  expect(await first!.submit(new Seat({ n: 1 }))).toBe(1)
-  await serve(site, byClass, "s3", { cluster, data: site.path("empty") })
-  expect(log().match(/seats is safe only on a single server/g)).toHaveLength(3)
-  expect(log()).not.toContain("cannot begin")
+  const before = site.contentOf("s1")
+  const adds = defineMachine({ ...byClass, version: 2, previous: byStruct })
+  await expect(serve(site, adds, "s1", { cluster })).rejects.toThrow(refusal)
+  expect(site.contentOf("s1")).toEqual(before)
+
+  // Both kinds of keys have one stored form, so the directories can stand for those of a group with class keys.
+  const migrate = ({ taken }) => ({ taken: HashSet.map(taken, ({ n }) => ({ n })) })
+  const removes = defineMachine({ ...byStruct, version: 2, previous: byClass, migrate })
+  const [first] = await Promise.all(pair.map((id) => serve(site, removes, id, { cluster })))
+  await expect.poll(first!.canDeletePrevious, { timeout: 300_000 }).toBe(true)
+  expect(await first!.submit({ n: 2 })).toBe(1)
 })
 
 it("a single server refuses a second member, until its keys are a Struct", async () => {
@@ -66,7 +73,6 @@ it("a single server refuses a second member, until its keys are a Struct", async
   const [one, two] = [site.file("one.json", ["s1"]), site.file("two.json", ["s1", "s2"])]
   const first = await serve(site, byClass, "s1", { cluster: one })
   expect(await first.submit(new Seat({ n: 1 }))).toBe(0)
-  const refusal = /seats is safe only on a single server: .*state.taken/
   expect(log()).toMatch(refusal)
   const second = await serve(site, byStruct, "s2", { cluster: two, join: true })
   const peers = site.address("s2", "peers")
@@ -83,19 +89,4 @@ it("a single server refuses a second member, until its keys are a Struct", async
   expect(await corrected.submit({ n: 2 })).toBe(1)
   await corrected.addMember("s2", { peers })
   expect(await second.submit({ n: 3 })).toBe(2)
-})
-
-it("a group that already has two members may still add one", async () => {
-  const site = await Site.make()
-  watchLog()
-  const [pair, cluster] = [["s1", "s2"], site.file("two.json", ["s1", "s2"])]
-  const old = await Promise.all(pair.map((id) => serve(site, byStruct, id, { cluster })))
-  await old[0]!.submit({ n: 1 })
-  await Promise.all(old.map((node) => node.close()))
-
-  const [first] = await Promise.all(pair.map((id) => serve(site, byClass, id, { cluster })))
-  await first!.submit(new Seat({ n: 2 }))
-  const all = site.file("three.json", ids)
-  await serve(site, byClass, "s3", { cluster: all, join: true })
-  expect(await site.lockstep("admin", "add", "s3", "--cluster", all)).toMatchObject({ code: 0 })
 })
