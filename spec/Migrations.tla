@@ -24,7 +24,8 @@ MigrationsBetween(code, from, to) == {v \in Migrating(code) : from < v /\ v <= t
 
 NeedsPrevious(code, migrating, stored) == \E v \in migrating : stored < v /\ v <= Oldest(code)
 
-IsTooOld(code, oldestVersion, stored) == stored < oldestVersion /\ stored < Oldest(code)
+\* An oldestVersion of 0 is an absent one.
+IsTooOld(code, oldestVersion, stored) == (oldestVersion = 0 \/ stored < oldestVersion) /\ stored < Oldest(code)
 
 MayDeletePrevious(version, stored) == \A v \in stored : v >= version
 
@@ -40,13 +41,22 @@ VARIABLES log,        \* of each entry: the group's version after it
           left
 vars == <<log, intended, runs, migrating, saved, state, left>>
 
+Empty == [version |-> 1, ran |-> <<>>]
+Codes == {{v \in 1..Newest : ends[1] <= v /\ v <= ends[2]} : ends \in (1..Newest) \X (1..Newest)} \ {{}}
+
 Init ==
-  /\ log = <<>> /\ intended = [version |-> 1, ran |-> <<>>]
+  /\ log = <<>> /\ intended = Empty
   /\ runs = [s \in Servers |-> {1}] /\ migrating = [s \in Servers |-> {}]
   /\ saved = [s \in Servers |-> intended] /\ state = saved /\ left = Budgets
 
 Spend(budget) == left[budget] > 0 /\ left' = [left EXCEPT ![budget] = @ - 1]
 After(before, version, ran) == [version |-> version, ran |-> Append(before.ran, ran)]
+
+\* Every version here has a migration, so an `oldestVersion` of 1 is wrong. A server that has run the deleted migration
+\* is safe all the same, and its program sets that value. Of the others, one that begins at version 2 sets none, and the
+\* rest set their oldest version.
+OldestVersionAt(s, code) == IF Oldest(code) \in migrating[s] THEN 1 ELSE IF Oldest(code) = 2 THEN 0 ELSE Oldest(code)
+Reads(s, version) == ApplierOf(runs[s], version) # 0 /\ ~ IsTooOld(runs[s], OldestVersionAt(s, runs[s]), version)
 
 CommandAction(n) ==
   /\ n = intended.version /\ Spend("commands") /\ log' = Append(log, n) /\ intended' = After(intended, n, {n})
@@ -62,7 +72,7 @@ ApplyAction(s) ==
   /\ LET from == state[s].version
          to == log[Len(state[s].ran) + 1]
          ran == IF to = from THEN {ApplierOf(runs[s], from)} ELSE MigrationsBetween(runs[s], from, to)
-     IN ApplierOf(runs[s], to) # 0 /\ state' = [state EXCEPT ![s] = After(@, to, ran)]
+     IN Reads(s, from) /\ Reads(s, to) /\ state' = [state EXCEPT ![s] = After(@, to, ran)]
   /\ UNCHANGED <<log, intended, runs, migrating, saved, left>>
 
 SnapshotAction(s) ==
@@ -71,34 +81,38 @@ SnapshotAction(s) ==
 
 InstallSnapshotAction(s) ==
   /\ \E sent \in {saved[j] : j \in Servers} :
-       /\ Len(sent.ran) > Len(state[s].ran) /\ ApplierOf(runs[s], sent.version) # 0
+       /\ Len(sent.ran) > Len(state[s].ran) /\ Reads(s, sent.version)
        /\ saved' = [saved EXCEPT ![s] = sent] /\ state' = [state EXCEPT ![s] = sent]
   /\ UNCHANGED <<log, intended, runs, migrating, left>>
 
 Refused(s, code, oldestVersion) ==
   NeedsPrevious(code, migrating[s], saved[s].version) \/ IsTooOld(code, oldestVersion, saved[s].version)
 
-\* A crash, an upgrade, a rollback, or the deletion of a `previous`. A refused start is no step. A server that has never
-\* run the deleted migration, such as one restored from a backup, is safe only if the program sets `oldestVersion`.
+\* A crash, an upgrade, a rollback, or the deletion of a `previous`. A refused start is no step.
 RestartAction(s) ==
   /\ Spend("restarts")
-  /\ \E oldest \in 1..Newest : \E newest \in oldest..Newest :
-       LET code == {v \in 1..newest : v >= oldest}
-           oldestVersion == IF oldest \in migrating[s] THEN 1 ELSE oldest
-       IN /\ ApplierOf(code, saved[s].version) # 0 /\ ~ Refused(s, code, oldestVersion)
-          /\ runs' = [runs EXCEPT ![s] = code] /\ migrating' = [migrating EXCEPT ![s] = @ \cup Migrating(code)]
+  /\ \E code \in Codes :
+       /\ ApplierOf(code, saved[s].version) # 0 /\ ~ Refused(s, code, OldestVersionAt(s, code))
+       /\ runs' = [runs EXCEPT ![s] = code] /\ migrating' = [migrating EXCEPT ![s] = @ \cup Migrating(code)]
   /\ state' = [state EXCEPT ![s] = saved[s]]
   /\ UNCHANGED <<log, intended, saved>>
+
+\* A start on an empty directory has no data to check, so any program starts.
+StartEmptyAction(s) ==
+  /\ Spend("restarts")
+  /\ \E code \in Codes : runs' = [runs EXCEPT ![s] = code] /\ migrating' = [migrating EXCEPT ![s] = Migrating(code)]
+  /\ saved' = [saved EXCEPT ![s] = Empty] /\ state' = [state EXCEPT ![s] = Empty]
+  /\ UNCHANGED <<log, intended>>
 
 (* What must hold. *)
 
 \* Each command is applied by the group's version at its index, and each migration runs once, at one index everywhere.
 PastIsKept == \A s \in Servers : state[s].ran = SubSeq(intended.ran, 1, Len(state[s].ran))
 
-\* Once the library says that `previous` can be deleted, no server refuses to start without it.
+\* Once the library says that `previous` can be deleted, no server refuses to start without it and `oldestVersion`.
 DeletionIsSafe ==
   MayDeletePrevious(intended.version, {saved[s].version : s \in Servers})
-    => \A s \in Servers : ~ Refused(s, {intended.version}, intended.version)
+    => \A s \in Servers : ~ Refused(s, {intended.version}, 0)
 
 \* A program that has every `previous` again starts on any data, even if it still sets `oldestVersion`.
 PreviousCanReturn == \A s \in Servers : ~ Refused(s, 1..intended.version, intended.version)

@@ -147,7 +147,7 @@ test("three bad deployments are reported, and a migrate that throws or is random
   expect(failures).toEqual([])
 
   // The log has no large transfer yet, so the start cannot notice the new rule.
-  const withFee = "version: 3, previous: undefined, migrate: undefined, "
+  const withFee = "version: 3, oldestVersion: 2, previous: undefined, migrate: undefined, "
     + "apply: (state, transfer, { index }) => book(state, { ...transfer, index, fee: transfer.amount > 100 ? 1 : 0 })"
   await restart("s3", "SIGTERM", deploymentWith("withFee.ts", withFee))
   await call("s1", "transfer", { from: "ada", to: "grace", amount: 500 })

@@ -103,6 +103,13 @@ export const versionsMutants: ReadonlyArray<Mutant> = [
     { model: "migrations", name: "PreviousCanReturn" }
   ),
   migrationPair(
+    "OV3",
+    "a program without oldestVersion serves older data, unmigrated",
+    ["oldestVersion === 0 || ", ""],
+    ["oldestVersion = 0 \\/ ", ""],
+    rewritten
+  ),
+  migrationPair(
     "V10",
     "previous is called needless once a single member has a new snapshot",
     ["stored.every(", "stored.some("],

@@ -26,8 +26,6 @@ export const book = (state: State, receipt: Receipt): readonly [State, Receipt |
 export const ledger = defineMachine({
   name: "ledger",
   version: 2,
-  // Without `v2FromV1.ts`, data of version 1 is refused, also from a leader.
-  oldestVersion: 2,
   state: State,
   command: Transfer,
   initial: {

@@ -24,9 +24,12 @@ export const MigrationsBetween = (code: Code, from: number, to: number): Readonl
 export const NeedsPrevious = (code: Code, migrating: ReadonlyArray<number>, stored: number): boolean =>
   migrating.some((v) => stored < v && v <= code[0]!)
 
-/** Whether the program refuses data of version `stored`. `oldestVersion` never excludes a version that it has. */
+/**
+ * Whether the program refuses data of version `stored`. `oldestVersion` never excludes a version that it has. It is 0
+ * if it is absent, and then admits no other.
+ */
 export const IsTooOld = (code: Code, oldestVersion: number, stored: number): boolean =>
-  stored < oldestVersion && stored < code[0]!
+  (oldestVersion === 0 || stored < oldestVersion) && stored < code[0]!
 
 /** Whether `version` can do without `previous`. `stored` has the group's version in each member's latest snapshot. */
 export const MayDeletePrevious = (version: number, stored: ReadonlyArray<number>): boolean =>

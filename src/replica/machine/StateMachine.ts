@@ -37,9 +37,8 @@ export interface StateMachine<State, Command, Result, _Earlier extends States = 
   /** Converts a state of `previous`; by default, the state stays as it is. The rules for `apply` hold here too. */
   readonly migrate?: (oldState: any) => State
   /**
-   * The lowest version whose data the machine reads as its own, without a migration. By default, a start refuses data
-   * that has never reached the program's oldest version, such as an old backup. Set it to `version` when you delete
-   * `previous`: a server then also refuses older data that a leader sends.
+   * The lowest version whose data the machine reads as its own, without a migration. The default is the oldest version
+   * along `previous`. A server refuses older data, whether from its disk, a backup or a leader.
    */
   readonly oldestVersion?: number
 }

@@ -13,15 +13,21 @@ export const lineageOf = (machine: AnyMachine): ReadonlyArray<AnyMachine> =>
 
 export const codeOf = (machine: AnyMachine): Code => lineageOf(machine).map(({ version }) => version)
 
-/** The oldest machine stands in for earlier versions, so its `oldestVersion` comes before those of its successors. */
-export const oldestVersionOf = ({ oldestVersion, previous }: AnyMachine): number | undefined =>
-  (previous && oldestVersionOf(previous)) ?? oldestVersion
+/** 0 if it is absent. The oldest machine stands in for earlier versions, so its value comes before its successors'. */
+const oldestVersionOf = ({ oldestVersion = 0, previous }: AnyMachine): number =>
+  (previous && oldestVersionOf(previous)) || oldestVersion
 
-/** Why `oldestVersion` excludes data of this version; `undefined` if it does not. */
+/** Whether the program accepts data from before its own version, through `previous` or `oldestVersion`. */
+export const readsOlderData = (machine: AnyMachine): boolean =>
+  machine.version > 1 && !IsTooOld(codeOf(machine), oldestVersionOf(machine), machine.version - 1)
+
+/** Why the program refuses data of this version as too old; `undefined` if it does not. */
 export const whyTooOld = (machine: AnyMachine, stored: number): string | undefined => {
-  const oldest = oldestVersionOf(machine)
-  if (oldest === undefined || !IsTooOld(codeOf(machine), oldest, stored)) return undefined
-  return `oldestVersion is ${oldest}, but ${previousIsMissing(stored)}. Put its migrate back too`
+  const [code, oldest] = [codeOf(machine), oldestVersionOf(machine)]
+  if (!IsTooOld(code, oldest, stored)) return undefined
+  if (oldest > 0) return `oldestVersion is ${oldest}, but ${previousIsMissing(stored)}. Put its migrate back too`
+  return `the data has version ${stored} of ${machine.name}, and this program begins at version ${code[0]}. `
+    + `If the data needs a migration, give the machine previous and migrate. Otherwise set oldestVersion to ${stored}`
 }
 
 /** The machine whose `apply` and Schemas count while the group is at this version. Throws if the program has none. */

@@ -83,7 +83,7 @@ export interface Node<State, Command, Result, Earlier extends States = States> e
   readonly replaceMember: (id: ServerId, options?: ChangeOptions & CallOptions) => Promise<void>
   /** At the leader: lets this voter lead or, by default, any voter that has the whole log. */
   readonly transferLeadership: (to?: ServerId) => Promise<void>
-  /** Whether every member has a snapshot of this version, so that the next deployment may leave `previous` out. */
+  /** Whether every member has a snapshot of this version, so that `previous` and `oldestVersion` may be deleted. */
   readonly canDeletePrevious: () => Promise<boolean>
   /** Resolves when the node closes, and rejects with `Stopped` when its server fails. Its files are closed by then. */
   readonly stopped: () => Promise<void>

@@ -6,8 +6,8 @@ import { entryAt, lastIndex } from "../../raft/Server.ts"
 import { StorageError } from "../../shell/Storage.ts"
 import type { Durable } from "../../shell/Storage.ts"
 import { decodeEntry } from "../machine/entries.ts"
-import { codeOf, oldestVersionOf, previousIsMissing, whyTooOld } from "../machine/lineage.ts"
-import { IsTooOld, NeedsPrevious } from "../machine/Migrations.ts"
+import { codeOf, previousIsMissing, whyTooOld } from "../machine/lineage.ts"
+import { NeedsPrevious } from "../machine/Migrations.ts"
 import { readHeader } from "../machine/snapshots.ts"
 import type { AnyMachine } from "../machine/StateMachine.ts"
 import { readMigrations } from "./migrationsFile.ts"
@@ -34,17 +34,9 @@ export const checkStoredVersions = Effect.fnUntraced(function*(
   const [code, versions] = [codeOf(machine), versionsIn(found)]
   const stored = versions[0] ?? machine.version
   const latest = Math.max(stored, ...versions)
-  const tooOld = whyTooOld(machine, stored)
-  if (tooOld !== undefined) return yield* refusal(tooOld)
   if (NeedsPrevious(code, yield* readMigrations(directory), stored)) return yield* refusal(previousIsMissing(stored))
   // This server has skipped a deployment, which may have had a migration.
   if (machine.previous !== undefined && latest < code[0]!) return yield* refusal(previousIsMissing(latest))
-  // A restored server has no record of a deleted migration. Only a group that has moved is known to need none.
-  if (IsTooOld(code, oldestVersionOf(machine) ?? code[0]!, latest)) {
-    return yield* refusal(
-      `the data has version ${latest} of ${machine.name}, and this program has only version ${machine.version}. `
-        + `If the data needs a migration, give the machine previous and migrate. Otherwise set oldestVersion to ${stored}`
-    )
-  }
-  return stored
+  const tooOld = whyTooOld(machine, stored)
+  return tooOld === undefined ? stored : yield* refusal(tooOld)
 })

@@ -16,6 +16,7 @@ import { startTask, startTaskIn } from "../../wire/Tasks.ts"
 import { Mail } from "../../shell/Transport.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { StateMachine } from "../machine/StateMachine.ts"
+import { readsOlderData } from "../machine/lineage.ts"
 import { problemOf } from "../machine/problemOf.ts"
 import { replayGuard } from "../replay/replayGuard.ts"
 import { withVersions } from "../versions/withVersions.ts"
@@ -94,7 +95,7 @@ export const openServer = <State, Command, Result>(
     const guard = replayGuard(machine, server.folder)
     const refusing = yield* keyGuard(machine, server)
     // A server with a new disk has no replica until it is admitted.
-    let canDeletePrevious = Effect.succeed(machine.previous === undefined)
+    let canDeletePrevious = Effect.succeed(!readsOlderData(machine))
     const scope = yield* Scope.fork(yield* Effect.scope)
     const { mail, replica } = yield* open({
       name: machine.name,

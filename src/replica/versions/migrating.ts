@@ -1,4 +1,4 @@
-/** The snapshot that a server takes after a migration. */
+/** The snapshot that a server takes after its group has moved. */
 import * as Effect from "effect/Effect"
 import type { Readable } from "../../shell/replica/Replicated.ts"
 import { snapshotRetryMs } from "../../shell/replica/Snapshots.ts"

@@ -30,7 +30,15 @@ type Apply = (state: Total, add: number, context: ApplyContext) => readonly [Tot
 const adds: Apply = ({ total }, add) => [{ total: total + add }, total]
 
 const counter = (apply: Apply, version = 1) =>
-  defineMachine({ name: "counter", version, state: Total, command: Schema.Number, initial: { total: 0 }, apply })
+  defineMachine({
+    name: "counter",
+    version,
+    oldestVersion: 1,
+    state: Total,
+    command: Schema.Number,
+    initial: { total: 0 },
+    apply
+  })
 
 const commands = fc.integer({ min: 1, max: 9 })
 const options = { commands, seed: 1 }
@@ -256,6 +264,7 @@ describe("a rolling upgrade", () => {
     const machine = defineMachine({
       name: "counter",
       version: 2,
+      oldestVersion: 1,
       state: Schema.Struct({ total: Schema.Number, resets: Schema.optionalKey(Schema.Number) }),
       command: Schema.Union([Schema.Number, Schema.Literal("reset")]),
       initial: { total: 100 },

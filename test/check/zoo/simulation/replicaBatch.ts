@@ -26,6 +26,7 @@ const counter = (version: number, commands: Schema.Codec<string>): Audit =>
   new Audit(defineMachine({
     name: "counter",
     version,
+    oldestVersion: 1,
     state: Schema.Int,
     command: commands,
     initial: 0,

@@ -44,6 +44,16 @@ describe("A scripted scenario detects the bug", () => {
     edit: { file: reading, from: `read("linearizable", epochOf)`, to: `read("stale", epochOf)` },
     story: "isolated leader",
     outcomes: { right: null, wrong: 1 }
+  }, {
+    title: "an empty server without oldestVersion reads older data as its own",
+    edit: { file: "src/replica/machine/lineage.ts", from: "oldestVersion = 0,", to: "oldestVersion = 1," },
+    story: "empty server",
+    outcomes: { right: [[1, 12], [1, 12]], wrong: [[1, 12], [1, 12], [1, 12]] }
+  }, {
+    title: "a move without previous takes no snapshot",
+    edit: { file: "src/replica/versions/withVersions.ts", from: "= readsOlderData(machine)", to: "= hasPrevious" },
+    story: "deleted oldestVersion",
+    outcomes: { right: [[2, 12], [2, 12], [2, 12]], wrong: [] }
   }] as const
 
   it.each(bugs)("if $title", slow, ({ edit, outcomes, story }) => {

@@ -10,6 +10,7 @@ import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
 import { leadersAcrossRestores, tokenOfIsolatedLeader, tokensGrow } from "../../../src/replica/node/tokens.ts"
 import { adder, onVirtualNodes } from "../../../src/replica/node/virtualNodes.ts"
 import { onGroup } from "../../../src/replica/versions/group.ts"
+import { statesBesideEmptyServer, statesWithoutOldestVersion } from "../../../src/replica/versions/prices.ts"
 import { book, v1, v2 } from "../../../src/replica/versions/seats.ts"
 
 /** Only the survey guards a new command Schema under the same version. A rehearsal would hide its bugs. */
@@ -56,7 +57,9 @@ export const stories = {
   "late report": () => hasMovedAfterRollback(4 * roundMs),
   "late copy": sumAfterRefusal,
   "restores": () => tokensGrow(leadersAcrossRestores()),
-  "isolated leader": tokenOfIsolatedLeader
+  "isolated leader": tokenOfIsolatedLeader,
+  "empty server": statesBesideEmptyServer,
+  "deleted oldestVersion": statesWithoutOldestVersion
 }
 
 if (process.argv[1] === import.meta.filename) {

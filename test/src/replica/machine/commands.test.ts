@@ -133,7 +133,7 @@ describe("a Standard Schema", () => {
 
   test("keeps its description as the field of a Struct, in which simulate wraps it", () => {
     const wrapped = (command: unknown, version: number) =>
-      echo(Schema.Struct({ c: echo(command).command }), { version })
+      echo(Schema.Struct({ c: echo(command).command }), { version, oldestVersion: 1 })
     const [{ admits }, old] = [gateOf(wrapped(typed("number", "string"), 2)), programOf(wrapped(typed("number"), 1))]
     expect([admits(old, '{"c":1}'), admits(old, '{"c":"a"}')]).toEqual([true, false])
   })
@@ -144,10 +144,10 @@ describe("a Standard Schema", () => {
   })
 
   test("is gated by its JSON Schema or by previous, and otherwise waits for the upgrade", () => {
-    const { admits } = gateOf(echo(typed("number", "string"), { version: 2 }))
+    const { admits } = gateOf(echo(typed("number", "string"), { version: 2, oldestVersion: 1 }))
     expect(["1", '"a"'].map((text) => admits(programOf(echo(typed("number"))), text))).toEqual([true, false])
     const previous = echo(anything)
-    expect(gateOf(echo(anything, { version: 2 })).admits(programOf(previous), "1")).toBe(false)
+    expect(gateOf(echo(anything, { version: 2, oldestVersion: 1 })).admits(programOf(previous), "1")).toBe(false)
     expect(gateOf(echo(anything, { version: 2, previous })).admits(programOf(previous), "1")).toBe(true)
   })
 })

@@ -17,7 +17,15 @@ const [old, next] = [Struct({ n: Int }), Struct({ fee, n: Int })]
 
 const digestsOf = (...sides: ReadonlyArray<Side>): ReadonlyArray<string> => {
   const servers = sides.map(([state, data], n) => ({
-    digest: hostedDigest({ name: "m", version: n + 1, state, command: Int, initial: data, apply: (s) => [s, 0] }),
+    digest: hostedDigest({
+      name: "m",
+      version: n + 1,
+      oldestVersion: 1,
+      state,
+      command: Int,
+      initial: data,
+      apply: (s) => [s, 0]
+    }),
     state: { time: 0, sessions: Table.empty, data, program: { version: 1, commands: "{}" } }
   }))
   const outlines = servers.map(({ digest, state }) => digest.outlineOf(state))

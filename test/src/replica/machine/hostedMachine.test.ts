@@ -242,7 +242,7 @@ describe("the stored formats", () => {
   const snapshot = 'm1 4:list 2 2:{} restored 900 895 40 0 1 2 1000 30 1 1 1 3:1=1 18:[["array"],4,5,[]] '
 
   it("are those of this sample", () => {
-    const hosted = hostedMachine({ ...list, version: 2 })
+    const hosted = hostedMachine({ ...list, version: 2, oldestVersion: 1 })
     const after = (state: Hosted<Numbers>, value: string, at: number) =>
       hosted.apply(state, at + 1, { term: 1, type: "command", value })
     const state = entries.reduce((before, value, at) => after(before, value, at).state, hosted.init)
@@ -310,7 +310,7 @@ describe("the digest", () => {
   })
 
   it("ignores a result from before the upgrade, which either version may have computed", () => {
-    const v2 = hostedMachine({ ...list, version: 2 })
+    const v2 = hostedMachine({ ...list, version: 2, oldestVersion: 1 })
     const digests = ["old", "new"].map((result) => {
       const server = applying((state) => [state, result])
       server.submit(1)
@@ -322,7 +322,7 @@ describe("the digest", () => {
   it("covers something else for another version or Schema, unless previous applies the entries", () => {
     const { state } = new Server(list)
     const coverage = (machine: AnyMachine): string => coverageOf(hostedDigest(machine).outlineOf(state), [])
-    const others = [{ version: 2 }, { state: Schema.Array(Schema.Finite) }, { result: Schema.Int }]
+    const others = [{ version: 2, oldestVersion: 1 }, { state: Schema.Array(Schema.Finite) }, { result: Schema.Int }]
     expect(new Set([{}, ...others].map((change) => coverage({ ...list, ...change }))).size).toBe(4)
     expect(coverage({ ...list, version: 2, state: Schema.Int, previous: list })).toBe(coverage(list))
   })

@@ -89,15 +89,13 @@ test("a higher version without previous says what it assumes", async () => {
   expect(lines).toContainEqual(expect.stringContaining("assumes that its apply gives the states of version 1"))
 })
 
-test("a group that has moved to version 2 only in its log starts without oldestVersion", async () => {
+test("a group that has moved without previous starts without oldestVersion, also after a crash", async () => {
   const [data, image] = [await written(adding(1, plain), 70), temporaryDirectory()]
-  const apply = (total, n, { version }) => [total + n, version > 1 || n]
-  await run(successor(plain, { apply }), data, [], async (node) => {
-    await until("version 2", () => node.submit(0))
+  await run(successor(plain), data, [], async (node) => {
+    await compacted(node)
     await crash(node, data, image)
   })
-  await expect(run(adding(2, plain, { apply, oldestVersion: 2 }), image)).rejects.toThrow("still needs version 1")
-  expect(await run(adding(2, plain, { apply }), image)).toBe(70)
+  expect(await run(adding(2, plain), image)).toBe(70)
 })
 
 test("a log without outcomes gets them at its next replay", async () => {

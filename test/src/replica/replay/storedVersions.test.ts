@@ -32,7 +32,7 @@ test.each([
 ])("oldestVersion of %s stops the start and the backup, and previous then migrates the data", async (_, machine) => {
   const data = await oldData()
   const before = contents(data)
-  const message = expect.stringMatching(/oldestVersion is 2, but .* version 1 .* name that machine in previous/)
+  const message = expect.stringMatching(/the data still needs version 1 .* name that machine in previous/)
   await expect(run(machine, data)).rejects.toMatchObject({ _tag: "StartError", message })
   await expect(backUp(machine, { data, file: join(temporaryDirectory(), "backup") })).rejects.toMatchObject({ message })
   expect(contents(data)).toEqual(before)

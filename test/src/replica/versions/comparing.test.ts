@@ -20,7 +20,7 @@ const comparisonsOf = (group: Group, id: string): Effect.Effect<number> =>
 
 describe.each(["s1", "s3"])("under the leader %s", (leader) => {
   it.each<[string, AnyMachine]>([
-    ["with the same Schema", changed({ ...v1, version: 2 })],
+    ["with the same Schema", changed({ ...v1, version: 2, oldestVersion: 1 })],
     ["with a new field", changed(v2)],
     ["in previous", defineMachine({ ...v2, previous: changed(v1), migrate: (state) => ({ ...state, booked: 0 }) })]
   ])("a changed rule %s stops its server within two periods", (_, machine) =>
@@ -42,6 +42,7 @@ describe.each(["s1", "s3"])("under the leader %s", (leader) => {
       defineMachine({
         ...v1,
         version: 2,
+        oldestVersion: 1,
         state: Schema.Struct({
           seats: Schema.Record(Schema.String, Schema.String),
           at: Schema.optionalKey(Schema.Int)

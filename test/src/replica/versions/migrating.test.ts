@@ -111,7 +111,7 @@ const replay = (machine, ...requests) => {
 }
 
 test("a server with an empty disk and without previous stops at the migration", () => {
-  expect(() => replay({ ...v1, version: 2 }, { type: "upgrade", program: programOf(v2) })).toThrow(
+  expect(() => replay({ ...v1, version: 2, oldestVersion: 1 }, { type: "upgrade", program: programOf(v2) })).toThrow(
     "still needs version 1"
   )
 })

@@ -1,25 +1,42 @@
-// Goal: a server refuses data from before `oldestVersion` that a leader sends. Method: real replicas on virtual time.
-import { Effect, Schema } from "effect"
-import { expect, test } from "vitest"
+// Goal: a server refuses older data that a leader sends, unless `oldestVersion` admits it. Method: real replicas on
+// virtual time.
+import { Effect } from "effect"
+import { describe, expect, test } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { founders, onGroup } from "./group.ts"
+import { cents, euros, statesWithoutOldestVersion, unconverted } from "./prices.ts"
 
-const price = { name: "price", state: Schema.Int, command: Schema.Int, initial: 0, apply: (_, n) => [n, null] }
-const euros = defineMachine({ ...price, version: 1 })
-const cents = defineMachine({ ...price, version: 2, oldestVersion: 2 })
+describe.each([
+  ["without oldestVersion", cents, "the data has version 1 of price, .* set oldestVersion to 1"],
+  ["with oldestVersion 2", defineMachine({ ...cents, oldestVersion: 2 }), "oldestVersion is 2"]
+])("an empty server %s", (_, machine, reason) => {
+  test.each(["apply entry", "read the snapshot"])(
+    "cannot %s, and stops until previous is back",
+    (what) =>
+      onGroup(euros, function*(group) {
+        yield* group.stop("s3")
+        yield* group.submit(12)
+        if (what === "read the snapshot") yield* (yield* group.leader).snapshot
+        yield* group.start("s3", machine)
+        yield* Effect.sleep(3000)
+        expect(group.stopped.get("s3")).toMatch(new RegExp(`cannot ${what}.*${reason}`))
+        const migrating = defineMachine({ ...machine, previous: euros, migrate: (n) => 100 * n })
+        for (const id of founders.toReversed()) yield* group.start(id, migrating)
+        expect(yield* group.settled(5000)).toEqual(founders.map(() => [2, 1200]))
+      })
+  )
+})
 
-test.each(["apply entry", "read the snapshot"])(
-  "a new server that cannot %s stops until previous is back",
-  (what) =>
-    onGroup(euros, function*(group) {
-      yield* group.stop("s3")
-      yield* group.submit(12)
-      if (what === "read the snapshot") yield* (yield* group.leader).snapshot
-      yield* group.start("s3", cents)
+test("a move without previous takes a snapshot, so oldestVersion can be deleted after a crash", () => {
+  expect(statesWithoutOldestVersion()).toEqual(founders.map(() => [2, 12]))
+})
+
+test("canDeletePrevious tells when oldestVersion can be deleted", () =>
+  onGroup(euros, function*(group) {
+    yield* group.submit(12)
+    for (const id of founders) {
+      yield* group.start(id, unconverted)
       yield* Effect.sleep(3000)
-      expect(group.stopped.get("s3")).toMatch(new RegExp(`cannot ${what}.*oldestVersion is 2`))
-      const migrating = defineMachine({ ...cents, previous: euros, migrate: (n) => 100 * n })
-      for (const id of founders.toReversed()) yield* group.start(id, migrating)
-      expect(yield* group.settled(5000)).toEqual(founders.map(() => [2, 1200]))
-    })
-)
+      expect(yield* group.members.get("s1").replica.canDeletePrevious).toBe(id === "s3")
+    }
+  }))

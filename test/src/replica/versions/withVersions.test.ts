@@ -124,7 +124,7 @@ describe("a rolling upgrade", () => {
     }))
 
   it("stops a server that is rolled back too late, and that server loses nothing", () =>
-    onGroup(v2, function*(group) {
+    onGroup({ ...v2, oldestVersion: 2 }, function*(group) {
       yield* group.submit(book("1A"))
       yield* group.start("s3", v1)
       yield* group.submit(book("1B"))
@@ -143,12 +143,12 @@ describe("a rolling upgrade", () => {
     const seat = Schema.String.check(Schema.makeFilter((text) => text !== "13A" || "no such seat"))
     onGroup({ ...v1, command: Schema.TaggedStruct("book", { seat }) }, function*(group) {
       yield* group.submit(book("1A"))
-      for (const id of ["s1", "s2"]) yield* group.start(id, { ...v1, version: 2 })
+      for (const id of ["s1", "s2"]) yield* group.start(id, { ...v1, version: 2, oldestVersion: 1 })
       yield* group.lead("s1")
       expect(yield* group.submit(book("13A"))).toBe(1)
       yield* group.settled()
       expect(group.stopped.get("s3")).toContain("no such seat")
-      yield* group.start("s3", { ...v1, version: 2 })
+      yield* group.start("s3", { ...v1, version: 2, oldestVersion: 1 })
       expect(yield* group.settled()).toEqual(founders.map(() => [2, { seats: { "1A": "guest", "13A": "guest" } }]))
     })
   })

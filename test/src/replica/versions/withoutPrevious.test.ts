@@ -20,6 +20,7 @@ const stamping = (server: string) =>
   defineMachine({
     ...v1,
     version: 2,
+    oldestVersion: 1,
     state: Schema.Struct({ sum: Schema.Int, server: Schema.optionalKey(Schema.String) }),
     apply: ({ sum }, by, { version }) => [{ sum: sum + by, server }, version]
   })
@@ -45,7 +46,7 @@ test("states that differ in a new field keep the old version, every server says 
 test("a version takes over a state that does not fit its Schema, so that it can repair that state", () =>
   onGroup(v1, function*(group) {
     yield* group.submit(0.5)
-    for (const id of founders) yield* group.start(id, defineMachine({ ...v1, version: 2 }))
+    for (const id of founders) yield* group.start(id, defineMachine({ ...v1, version: 2, oldestVersion: 1 }))
     expect(yield* group.settled(3000)).toEqual(founders.map(() => [2, { sum: 0.5 }]))
   }))
 
@@ -67,8 +68,9 @@ test("a single server moves without a rehearsal", () =>
     yield* group.submit(7)
     const checked: Array<number> = []
     const sum = Schema.Int.check(Schema.makeFilter((value) => checked.push(value) > 0))
-    yield* group.start("s1", defineMachine({ ...v1, version: 2, state: Schema.Struct({ sum }) }))
+    yield* group.start("s1", defineMachine({ ...v1, version: 2, oldestVersion: 1, state: Schema.Struct({ sum }) }))
     expect(yield* versions(group)).toEqual([2])
     expect(checked).toContain(0)
-    expect(checked).not.toContain(7)
+    // Only the snapshot after the move has encoded the state.
+    expect(checked.filter((n) => n === 7)).toHaveLength(1)
   }))
