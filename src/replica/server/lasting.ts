@@ -4,11 +4,14 @@
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import type { Answer } from "../../client/Servers.ts"
 import type { Pending } from "../../shell/admin/AwaitingAdmission.ts"
 import type { Standing } from "../../shell/identity/IdentityService.ts"
 import type { RunningReplica } from "../../shell/replica/Replica.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import type { Letter, Mail } from "../../shell/Transport.ts"
+
+const noLeader: Effect.Effect<Answer<never>> = Effect.succeed({ type: "notLeader", leader: null })
 
 /** A server under one id. */
 export interface Life<State, Request, Reply, Gauges extends string> {
@@ -81,8 +84,7 @@ export class Lasting<State, Request, Reply, Gauges extends string> {
         reconfigure: (request) => Effect.suspend(() => life().replica.reconfigure(request)),
         hasOtherDisk: (id) => life().hasOtherDisk(id),
         transfer: (to) => Effect.suspend(() => life().replica.transfer(to)),
-        read: (mode, view) =>
-          Effect.suspend(() => this.#running?.read(mode, view) ?? Effect.succeed({ type: "notLeader", leader: null })),
+        read: (mode, view) => Effect.suspend(() => this.#running?.read(mode, view) ?? noLeader),
         applied: Effect.flatMap(unlessFailed, ({ applied }) => applied),
         subscribe: (subscriber) => {
           this.#subscribers.add(subscriber)
