@@ -53,7 +53,7 @@ describe("A scripted scenario detects the bug", () => {
     title: "a move without previous takes no snapshot",
     edit: { file: "src/replica/versions/withVersions.ts", from: "= readsOlderData(machine)", to: "= hasPrevious" },
     story: "deleted oldestVersion",
-    outcomes: { right: [[2, 12], [2, 12], [2, 12]], wrong: [] }
+    outcomes: { right: 3, wrong: 0 }
   }] as const
 
   it.each(bugs)("if $title", slow, ({ edit, outcomes, story }) => {

@@ -10,7 +10,7 @@ import { roundMs } from "../../../../src/replica/versions/Surveyor.ts"
 import { leadersAcrossRestores, tokenOfIsolatedLeader, tokensGrow } from "../../../src/replica/node/tokens.ts"
 import { adder, onVirtualNodes } from "../../../src/replica/node/virtualNodes.ts"
 import { onGroup } from "../../../src/replica/versions/group.ts"
-import { statesBesideEmptyServer, statesWithoutOldestVersion } from "../../../src/replica/versions/prices.ts"
+import { statesBesideEmptyServer, servingWithoutOldestVersion } from "../../../src/replica/versions/prices.ts"
 import { book, v1, v2 } from "../../../src/replica/versions/seats.ts"
 
 /** Only the survey guards a new command Schema under the same version. A rehearsal would hide its bugs. */
@@ -59,7 +59,7 @@ export const stories = {
   "restores": () => tokensGrow(leadersAcrossRestores()),
   "isolated leader": tokenOfIsolatedLeader,
   "empty server": statesBesideEmptyServer,
-  "deleted oldestVersion": statesWithoutOldestVersion
+  "deleted oldestVersion": servingWithoutOldestVersion
 }
 
 if (process.argv[1] === import.meta.filename) {

@@ -4,7 +4,7 @@ import { Effect } from "effect"
 import { describe, expect, test } from "vitest"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { founders, onGroup } from "./group.ts"
-import { cents, euros, statesWithoutOldestVersion, unconverted } from "./prices.ts"
+import { cents, euros, servingWithoutOldestVersion, unconverted } from "./prices.ts"
 
 describe.each([
   ["without oldestVersion", cents, "the data has version 1 of price, .* set oldestVersion to 1"],
@@ -28,7 +28,7 @@ describe.each([
 })
 
 test("a move without previous takes a snapshot, so oldestVersion can be deleted after a crash", () => {
-  expect(statesWithoutOldestVersion()).toEqual(founders.map(() => [2, 12]))
+  expect(servingWithoutOldestVersion()).toBe(3)
 })
 
 test("canDeletePrevious tells when oldestVersion can be deleted", () =>

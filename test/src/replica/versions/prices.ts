@@ -25,15 +25,15 @@ export const statesBesideEmptyServer = (): unknown => {
   return states
 }
 
-/** The same after a move without `previous`, and a crash of each server into a program without `oldestVersion`. */
-export const statesWithoutOldestVersion = (): unknown => {
-  let states: unknown
+/** The servers that have the price after a move without `previous`, a crash, and the deletion of `oldestVersion`. */
+export const servingWithoutOldestVersion = (): number => {
+  let serving = 0
   onGroup(euros, function*(group) {
     yield* group.submit(12)
     for (const machine of [unconverted, cents]) {
       for (const id of founders) yield* group.start(id, machine)
-      states = yield* group.settled(5000)
+      serving = (yield* group.settled(5000)).filter(([version, data]) => version === 2 && data === 12).length
     }
   })
-  return states
+  return serving
 }
