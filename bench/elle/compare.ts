@@ -44,8 +44,7 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
   const random = new Random(seed)
   const outcomes = new Map<string, { readonly counts: Map<Level, number>; readonly first: unknown }>()
   const count = (outcome: string, level: Level, example: unknown) => {
-    const { counts } = outcomes.get(outcome)
-      ?? outcomes.set(outcome, { counts: new Map(), first: example }).get(outcome)!
+    const { counts } = outcomes.getOrInsertComputed(outcome, () => ({ counts: new Map(), first: example }))
     counts.set(level, (counts.get(level) ?? 0) + 1)
   }
   for (let n = 0; n < histories; n++) {

@@ -42,8 +42,7 @@ export class PrefixView {
   }
 
   apply(shard: Shard | undefined, { changes, epoch, isListing }: ShardView): void {
-    const known = this.#shards.get(shard) ?? { keys: new Set<string>(), epoch }
-    this.#shards.set(shard, known)
+    const known = this.#shards.getOrInsertComputed(shard, () => ({ keys: new Set(), epoch }))
     if (known.epoch !== epoch) this.#isRestored = true
     known.epoch = epoch
     if (isListing) {

@@ -14,7 +14,7 @@ export class RemoteHolds {
 
   /** An attempt of a read for this hold has ended. Its request is sent by now or never, so a release follows it. */
   note(id: string, server: ServerId): void {
-    this.#servers.set(id, (this.#servers.get(id) ?? new Set<ServerId>()).add(server))
+    this.#servers.getOrInsertComputed(id, () => new Set()).add(server)
   }
 
   release(id: string): void {

@@ -113,8 +113,10 @@ class Group {
   /** A piece that this leader may send: the next one, or one that it has sent. */
   offer(leader: Leader, departure: Departure): Piece | undefined {
     const name = `${departure.shard} ${departure.num}`
-    const known = leader.copies.get(name) ?? { copy: new Copy(leader.term, pieceSize), pieces: [] }
-    leader.copies.set(name, known)
+    const known = leader.copies.getOrInsertComputed(name, () => ({
+      copy: new Copy(leader.term, pieceSize),
+      pieces: []
+    }))
     const next = this.#random.percent(70) ? known.copy.next(departure) : undefined
     if (next !== undefined) known.pieces.push(next)
     return next ?? (known.pieces.length > 0 ? this.#random.of(known.pieces) : undefined)

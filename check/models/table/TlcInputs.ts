@@ -13,7 +13,7 @@ import type { Module } from "./Module.ts"
 /** The models share most of their modules, so each text is read by the lexer once. */
 const byText = <A>(compute: (text: string) => A): (text: string) => A => {
   const known = new Map<string, A>()
-  return (text) => known.get(text) ?? known.set(text, compute(text)).get(text)!
+  return (text) => known.getOrInsertComputed(text, compute)
 }
 
 /**

@@ -59,9 +59,7 @@ const readSource = (root: string, file: string): Source => {
   const text = readFileSync(join(root, file), "utf8").replaceAll("\r\n", "\n")
   if (file.endsWith(".java")) return readJava(text)
   if (!/\.m?[jt]s$/.test(file)) return { code: text, imports: [] }
-  const key = `${file}\0${text}`
-  if (!parsed.has(key)) parsed.set(key, readTypeScript(file, text))
-  return parsed.get(key)!
+  return parsed.getOrInsertComputed(`${file}\0${text}`, () => readTypeScript(file, text))
 }
 
 /** The covered files of a checkout, by path. Throws if a file is missing. */

@@ -76,7 +76,7 @@ export const watched = (spec: RaftSpec, model: RaftModel = raftModel(spec)): Mod
   const firsts = new Map<Id, Observation>()
   const looks: Array<Observation> = []
   const { cluster } = rootOf(spec, ({ action, before, step }) => {
-    if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before))
+    firsts.getOrInsertComputed(before.id, () => lookOf(before))
     looks.push(lookOf(step.server, action === restarts))
   })
   const f = new Facts(cluster.ids)

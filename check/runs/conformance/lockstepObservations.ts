@@ -27,7 +27,7 @@ export const lookOf = (s: Server, restart = false, file = "", line = 0): Observa
 export const firstViolationIn = (trace: Trace): (Broken & { readonly look: Observation }) | undefined => {
   const firsts = new Map<string, Observation>()
   for (const { before } of trace.steps)
-    if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
+    firsts.getOrInsertComputed(before.id, () => lookOf(before, false, trace.file, 1))
   const named = new Set(
     trace.steps.flatMap(
       ({ after }) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()]

@@ -73,8 +73,7 @@ const filesOf = (modules: ReadonlyMap<string, string>, read: (file: string) => s
   const files = new Map<string, SourceFile>()
   for (const [module, text] of modules) {
     for (const [file] of text.split(/^EXTENDS /m)[0]!.matchAll(/\bsrc\/(?:raft|kv|shards)\/\w+\.ts/g)) {
-      if (!files.has(file)) files.set(file, parseFile(file, read(file), true))
-      const { operators } = files.get(file)!
+      const { operators } = files.getOrInsertComputed(file, () => parseFile(file, read(file), true))
       for (const name of readModule(module, text).definitions.keys()) operators.set(name, `${module}!${name}`)
     }
   }
@@ -82,9 +81,8 @@ const filesOf = (modules: ReadonlyMap<string, string>, read: (file: string) => s
     [...imports].flatMap(([name, file]) => operators.has(name) ? [{ file, name, operator: operators.get(name)! }] : [])
   )
   for (const { file, name, operator } of imported) {
-    if (!files.has(file)) files.set(file, parseFile(file, read(file), false))
-    const { operators } = files.get(file)!
-    if (!operators.has(name)) operators.set(name, operator)
+    const { operators } = files.getOrInsertComputed(file, () => parseFile(file, read(file), false))
+    operators.getOrInsert(name, operator)
   }
   return files
 }

@@ -26,8 +26,8 @@ export class FinalReads {
   add(line: number, steps: ReadonlyArray<Step>, outcome: "ok" | "info"): void {
     for (const [f, key, value] of steps) {
       if (f === "r") continue
-      if (!this.#acknowledged.has(key)) this.#acknowledged.set(key, [])
-      if (outcome === "ok") this.#acknowledged.get(key)!.push({ line, key, value: value as number })
+      const acknowledged = this.#acknowledged.getOrInsert(key, [])
+      if (outcome === "ok") acknowledged.push({ line, key, value: value as number })
     }
   }
 

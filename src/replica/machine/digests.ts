@@ -25,14 +25,12 @@ const hashLength = 32
 
 const outlines = new WeakMap<AnyMachine, Outline>()
 
-const outlineOfApplier = (applier: AnyMachine): Outline => {
-  if (!outlines.has(applier)) {
+const outlineOfApplier = (applier: AnyMachine): Outline =>
+  outlines.getOrInsertComputed(applier, () => {
     const { result, state, version } = applier
     const program = completed(hashOf([`${version} `, describe(state), result === undefined ? "" : describe(result)]))
-    outlines.set(applier, { ...outlineOf(state.ast) ?? { [rootPart]: program }, [programPart]: program })
-  }
-  return outlines.get(applier)!
-}
+    return { ...outlineOf(state.ast) ?? { [rootPart]: program }, [programPart]: program }
+  })
 
 /** Without `version`, no result counts. */
 function* agreedSessions({ restored, sessions, time }: Hosted<unknown>, version?: number): Generator<string> {

@@ -58,9 +58,8 @@ export const outlineOf = (root: AST): Outline | undefined => {
       for (const { type } of ast.indexSignatures) visit(type, part, `${path}/values`, isWhole)
       for (const { name, type } of ast.propertySignatures) {
         const [owner, place] = [isWhole ? part : fieldPart(String(name)), `${path}/${JSON.stringify(String(name))}`]
-        if (!fields.has(owner)) fields.set(owner, [])
-        if (!containers.has(owner)) containers.set(owner, new Set())
-        fields.get(owner)!.push(place)
+        fields.getOrInsert(owner, []).push(place)
+        containers.getOrInsertComputed(owner, () => new Set())
         visit(type, owner, place, isWhole)
       }
     } else if (SchemaAST.isUnknown(ast) || SchemaAST.isAny(ast) || SchemaAST.isObjectKeyword(ast)) enter("any")

@@ -39,8 +39,9 @@ export class Exposition {
   }
 
   #lines(name: string, type: string, help: string): Array<string> {
-    const lines = this.#metrics.get(name) ?? [`# HELP lockstep_${name} ${help}`, `# TYPE lockstep_${name} ${type}`]
-    this.#metrics.set(name, lines)
-    return lines
+    return this.#metrics.getOrInsertComputed(
+      name,
+      () => [`# HELP lockstep_${name} ${help}`, `# TYPE lockstep_${name} ${type}`]
+    )
   }
 }

@@ -27,8 +27,7 @@ export class Lanes<P extends Place> {
   join(place: P): void {
     const { kind, lanes } = place
     for (const lane of lanes) {
-      const batches = this.#batches.get(lane) ?? []
-      this.#batches.set(lane, batches)
+      const batches = this.#batches.getOrInsert(lane, [])
       if (kind === "exclusive" || batches.at(-1)?.kind !== kind) batches.push({ kind, places: new Set() })
       batches.at(-1)!.places.add(place)
     }

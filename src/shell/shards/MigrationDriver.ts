@@ -127,8 +127,10 @@ export const driveMigrations = Effect.fnUntraced(function*(
       const servers = groups.get(to)
       // The cluster file of this server is older than that group.
       if (servers === undefined) continue
-      const queue = queues.get(to) ?? new MigrationQueue({ from: group, to, servers, pacer, pieceSize }, now(clock))
-      queues.set(to, queue)
+      const queue = queues.getOrInsertComputed(
+        to,
+        () => new MigrationQueue({ from: group, to, servers, pacer, pieceSize }, now(clock))
+      )
       queue.servers = servers
       queue.follow(outgoing, term)
     }

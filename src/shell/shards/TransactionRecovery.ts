@@ -41,9 +41,8 @@ export const recoverTransactions = Effect.fnUntraced(function*(
   const observe = ({ recovery, timeoutMs }: Unfinished): Effect.Effect<unknown, never, Scope.Scope> => {
     const name = `transaction ${recovery.id} ${recovery.phase} ${recovery.participants[0]}`
     const at = now(clock)
-    const times = sightings.get(name) ?? { firstAt: at, lastAt: at }
+    const times = sightings.getOrInsert(name, { firstAt: at, lastAt: at })
     times.lastAt = at
-    sightings.set(name, times)
     return at - times.firstAt < timeoutMs || recover === undefined ? Effect.void : start(name, recover(recovery))
   }
 

@@ -163,9 +163,10 @@ export class Hub<State> {
     if (watcher.isClosed) return
     if (Open(read.index, seen) === "end") return watcher.end(elsewhere(shard))
     const [id, keys] = [feedId(shard, forSubscribers), () => indexOf(shard)]
-    const feed = this.feeds.get(id)
-      ?? new Feed(seen, { shard, forSubscribers, keys, worker, requestRound: () => this.#requestRound() })
-    this.feeds.set(id, feed)
+    const feed = this.feeds.getOrInsertComputed(
+      id,
+      () => new Feed(seen, { shard, forSubscribers, keys, worker, requestRound: () => this.#requestRound() })
+    )
     if (forSubscribers) this.#subscribers.add(watcher)
     this.#watchers.set(watcher, feed)
     feed.watchers.add(watcher)

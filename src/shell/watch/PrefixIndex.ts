@@ -17,8 +17,8 @@ export class PrefixIndex<A> {
   }
 
   add(prefix: string, item: A): void {
-    const prefixes = this.#byLength.get(prefix.length) ?? new Map<string, Set<A>>()
-    this.#byLength.set(prefix.length, prefixes.set(prefix, (prefixes.get(prefix) ?? new Set<A>()).add(item)))
+    const prefixes = this.#byLength.getOrInsertComputed(prefix.length, () => new Map())
+    prefixes.getOrInsertComputed(prefix, () => new Set()).add(item)
     this.size++
   }
 

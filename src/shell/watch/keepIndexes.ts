@@ -24,7 +24,7 @@ export const keepIndexes = Effect.fnUntraced(function*(
   stores: WatchSource<unknown>["stores"]
 ): Effect.fn.Return<(shard: Shard) => KeyIndex, never, Scope.Scope> {
   const indexes = new Map<Shard, KeyIndex>()
-  const indexOf = (shard: Shard): KeyIndex => indexes.get(shard) ?? indexes.set(shard, new KeyIndex()).get(shard)!
+  const indexOf = (shard: Shard): KeyIndex => indexes.getOrInsertComputed(shard, () => new KeyIndex())
   let keys = 0
   const update = Effect.gen(function*() {
     yield* Effect.sleep(pauseMs + Math.floor(pauseMsPerShard * indexes.size + pauseMsPerKey * keys))

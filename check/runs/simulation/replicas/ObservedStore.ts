@@ -65,11 +65,10 @@ export class ObservedStore extends Observed {
   asks(request: Request): void {
     if (request.type === "open") return this.hear.count("sessionsAskedFor")
     const { first, operation, seq, session } = request
-    let known = this.#sessions.get(session)
-    if (known === undefined) {
+    const known = this.#sessions.getOrInsertComputed(session, () => {
       const client: Client = { ...InitClient, session, open: true }
-      this.#sessions.set(session, known = { name: session, client, first: 1, asked: new Set() })
-    }
+      return { name: session, client, first: 1, asked: new Set() }
+    })
     known.first = Math.max(known.first, first)
     if (known.asked.has(seq)) return this.hear.count("retries")
     known.asked.add(seq)

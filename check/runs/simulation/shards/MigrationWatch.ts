@@ -69,7 +69,7 @@ export class MigrationWatch {
   controllerHas({ data }: KV): void {
     if (this.#seenStores.has(data)) return
     this.#seenStores.add(data)
-    for (const [key, value] of Table.walk(data)) this.#stored.set(key, (this.#stored.get(key) ?? new Set()).add(value))
+    for (const [key, value] of Table.walk(data)) this.#stored.getOrInsertComputed(key, () => new Set()).add(value)
   }
 
   /** Sees a state of group `g`. `before` is the state before the entry; `undefined`: the state is from a snapshot. */
@@ -81,7 +81,7 @@ export class MigrationWatch {
     const known = this.#furthest.get(log)?.state
     if (known === undefined || (config.num - known.config.num || shards.size - known.shards.size) > 0)
       this.#furthest.set(log, { g, state: after })
-    for (const l of leaving) this.#frozen.set(nameOf(l), (this.#frozen.get(nameOf(l)) ?? new Set()).add(l.content))
+    for (const l of leaving) this.#frozen.getOrInsertComputed(nameOf(l), () => new Set()).add(l.content)
     if (before === undefined) return
     if (before.config.num !== config.num) return this.#applies(g, before.config, after)
     for (const [shard, content] of Table.walk(shards)) {
@@ -143,9 +143,8 @@ export class MigrationWatch {
 
   /** Whether the controller has had this value, and no group has acted on another. */
   #agrees(key: string, value: unknown): boolean {
-    if (!this.#used.has(key)) this.#used.set(key, value)
     const isSame = (other: unknown): boolean => isDeepStrictEqual(value, other)
-    return isSame(this.#used.get(key)) && this.#valuesOf(key).some(isSame)
+    return isSame(this.#used.getOrInsert(key, value)) && this.#valuesOf(key).some(isSame)
   }
 
   #check(property: string, holds: boolean, detail: string): void {

@@ -46,9 +46,7 @@ export class DigestWatch {
     const letter = decodeDigestLetter(text.slice(head.length))
     if (letter?.digest === undefined || !this.#reports.isMember(log, id)) return
     const { digest, index } = letter
-    const indexes = this.#logs.get(log) ?? new Map<Index, Map<ServerId, string>>()
-    const known = indexes.get(index) ?? new Map<ServerId, string>()
-    this.#logs.set(log, indexes.set(index, known))
+    const known = this.#logs.getOrInsertComputed(log, () => new Map()).getOrInsertComputed(index, () => new Map())
     for (const [other, theirs] of known) {
       if (theirs === digest) continue
       this.#reports.violate("NoFalseAlarm", `${id} and ${other} have different digests at index ${index} of log ${log}`)

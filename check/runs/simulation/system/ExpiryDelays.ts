@@ -42,8 +42,7 @@ export class ExpiryDelays {
   }
 
   #add(name: string, period: Period): void {
-    const periods = this.#periods.get(name) ?? []
-    this.#periods.set(name, periods)
+    const periods = this.#periods.getOrInsert(name, [])
     const last = periods.at(-1)
     if (last === undefined || period.from > last.to || period.from < last.from) periods.push(period)
     else periods[periods.length - 1] = { from: last.from, to: Math.max(last.to, period.to) }

@@ -61,9 +61,7 @@ export class Monitor {
       for (const key of heldKeys(content)) this.#delays.ofKey(key, now - intervalMs, now + intervalMs)
       for (const [key, end] of Table.entries<string, number>(ends)) {
         const name = `${world.restores.length} ${end} ${key}`
-        const sighting = this.#sightings.get(name) ?? { key, ttlMs: Math.max(0, end - time), first: now, last: now }
-        sighting.last = now
-        this.#sightings.set(name, sighting)
+        this.#sightings.getOrInsert(name, { key, ttlMs: Math.max(0, end - time), first: now, last: now }).last = now
       }
     }
   }

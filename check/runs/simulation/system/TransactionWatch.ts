@@ -33,8 +33,7 @@ class Transaction {
   isExempt = false
 
   sent(type: Request["type"]): Map<Shard, Request> {
-    if (!this.#sent.has(type)) this.#sent.set(type, new Map())
-    return this.#sent.get(type)!
+    return this.#sent.getOrInsertComputed(type, () => new Map())
   }
 }
 
@@ -141,8 +140,7 @@ export class TransactionWatch {
 
   #takes(shard: Shard, { seq, session }: Slot, id: TransactionId): void {
     const slot = `slot ${session}:${seq} of shard ${shard}`
-    const owner = this.#slots.get(slot) ?? id
-    this.#slots.set(slot, owner)
+    const owner = this.#slots.getOrInsert(slot, id)
     this.#check("OwnSlots", owner === id, `${owner} and ${id} share ${slot}`)
     this.#check("OwnSlots", this.#sessions.has(`${shard} ${session}`), `${id} has ${slot}, whose session nobody opened`)
     this.#uses(shard, session, "transactions")

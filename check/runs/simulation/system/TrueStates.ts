@@ -33,8 +33,7 @@ export class TrueStates {
     machine: Pick<Machine<State, Request, Reply>, "piecesOf">,
     { happens, isOver, onState, violate }: Reports
   ): RunningReplica<State, Request, Reply, Gauges> {
-    const states = (this.#logs.get(log) ?? new Map()) as Map<Index, State>
-    this.#logs.set(log, states)
+    const states = this.#logs.getOrInsertComputed(log, () => new Map()) as Map<Index, State>
     const textOf = (state: State): string => [...machine.piecesOf(state, 2 ** 17)].join("")
     let known: { readonly index: Index; readonly state: State } | undefined
     const check = (state: State, index: Index): void => {

@@ -17,9 +17,7 @@ export class Findings {
 
   add(violation: Violation): void {
     const { rule } = violation
-    const known = this.byRule.get(rule)
-    if (known === undefined) this.byRule.set(rule, { first: violation, count: 1 })
-    else known.count++
+    this.byRule.getOrInsert(rule, { first: violation, count: 0 }).count++
     if (!this.#aside.has(rule)) this.first ??= violation
     if (lossRules.includes(rule)) this.loss ??= violation
   }

@@ -33,8 +33,7 @@ export class Positions {
 
   /** Takes a step that applies these indexes. Returns for each index why it is out of order, or `undefined`. */
   add({ op, server }: Step, before: State, state: State, indexes: ReadonlyArray<number>): Array<string | undefined> {
-    const it = this.#positions.get(server) ?? new Position()
-    this.#positions.set(server, it)
+    const it = this.#positions.getOrInsertComputed(server, () => new Position())
     const [snapshot] = state.snapshot
     const isNew = snapshot !== before.snapshot[0]
     if (op === "start") [it.last, it.floor] = [undefined, 0]

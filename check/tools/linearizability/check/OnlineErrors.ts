@@ -12,12 +12,12 @@ export class OnlineErrors<Subject> {
 
   /** The error left an operation unchecked, so a pass may be false. */
   noteUnchecked(object: Subject | undefined, error: unknown): void {
-    if (!this.#unchecked.has(object)) this.#unchecked.set(object, { error })
+    this.#unchecked.getOrInsert(object, { error })
   }
 
   /** A violation may be false, so the error replaces it. A pass stays true. */
   noteDoubt(object: Subject | undefined, error: () => unknown): void {
-    if (!this.#doubts.has(object)) this.#doubts.set(object, { error: error() })
+    this.#doubts.getOrInsertComputed(object, () => ({ error: error() }))
   }
 
   hasUnchecked(object: Subject): boolean {

@@ -14,8 +14,7 @@ export interface Recording {
 
 const recordings = new WeakMap<OnlineChecker, Recording>()
 
-export const recordingFor = (checker: OnlineChecker | undefined): Recording => {
-  const recording = (checker && recordings.get(checker)) ?? { clients: 0, firstNumbers: new Map(), operations: [] }
-  if (checker !== undefined) recordings.set(checker, recording)
-  return recording
-}
+const newRecording = (): Recording => ({ clients: 0, firstNumbers: new Map(), operations: [] })
+
+export const recordingFor = (checker: OnlineChecker | undefined): Recording =>
+  checker === undefined ? newRecording() : recordings.getOrInsertComputed(checker, newRecording)

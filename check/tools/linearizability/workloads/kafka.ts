@@ -22,10 +22,7 @@ const judge = (history: History, rows: ReadonlyArray<number>): Judgement => {
     return { verdict: "unknown", reason }
   }
   const kinds = new Map<string, { readonly first: Anomaly; count: number }>()
-  for (const anomaly of anomaliesOf(run)) {
-    if (!kinds.has(anomaly.name)) kinds.set(anomaly.name, { first: anomaly, count: 0 })
-    kinds.get(anomaly.name)!.count++
-  }
+  for (const anomaly of anomaliesOf(run)) kinds.getOrInsert(anomaly.name, { first: anomaly, count: 0 }).count++
   const [reason, ...notes] = [...kinds].map(([name, { count, first }]) =>
     `${name}${count === 1 ? "" : ` (the first of ${count})`}: ${first.sentence()}`
   )

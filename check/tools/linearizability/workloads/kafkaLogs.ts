@@ -33,10 +33,6 @@ export interface Run {
   readonly logs: ReadonlyMap<string, Log>
 }
 
-const keepFirst = <K, V>(map: Map<K, V>, key: K, value: V): void => {
-  if (!map.has(key)) map.set(key, value)
-}
-
 export const runOf = (history: History, rows: ReadonlyArray<number>): Run => {
   const steps = new Map(rows.map((row) => [row, stepsIn(history, row)]))
   const sent = [...steps.values()].flatMap((x) => x.sent)
@@ -49,16 +45,16 @@ export const runOf = (history: History, rows: ReadonlyArray<number>): Run => {
     }
     return logs.get(key)!
   }
-  for (const entry of sent) keepFirst(logOf(entry).sends, entry.message, entry)
+  for (const entry of sent) logOf(entry).sends.getOrInsert(entry.message, entry)
   for (const entry of polled) {
     const log = logOf(entry)
-    keepFirst(log.polls, entry.message, entry)
+    log.polls.getOrInsert(entry.message, entry)
     if (entry.offset > (log.highest?.offset ?? -Infinity)) log.highest = entry
   }
   for (const entry of placed) {
     const { byMessage, byOffset } = logOf(entry)
-    keepFirst(byMessage, entry.message, entry)
-    keepFirst(byOffset, entry.offset, entry)
+    byMessage.getOrInsert(entry.message, entry)
+    byOffset.getOrInsert(entry.offset, entry)
   }
   for (const { byOffset, next } of logs.values()) {
     const sorted = [...byOffset.values()].sort((a, b) => a.offset - b.offset)

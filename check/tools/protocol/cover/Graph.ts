@@ -50,10 +50,9 @@ export const graphOf = async (
       const { calls } = graph.get(state)!
       for (const edge of edges) {
         const { inside, label, to } = edge
-        const outcomes = calls.get(label) ?? []
+        const outcomes = calls.getOrInsert(label, [])
         // TLC generates some steps several times.
         if (!outcomes.some((outcome) => outcome.to === to)) outcomes.push({ to, counts: inside, isTaken: false })
-        calls.set(label, outcomes)
         discover(edge, { state, label })
       }
     }

@@ -78,14 +78,10 @@ export class Tour {
   }
 
   #placeOf(states: ReadonlyArray<number>, from: Move | undefined): Place {
-    const key = states.join()
-    let place = this.#places.get(key)
-    if (place === undefined) {
+    return this.#places.getOrInsertComputed(states.join(), () => {
       const depth = from === undefined ? 0 : from.place.depth + 1
-      place = { states, untried: this.#coverage.callsAt(states), leads: new Map(), from, depth }
-      this.#places.set(key, place)
-    }
-    return place
+      return { states, untried: this.#coverage.callsAt(states), leads: new Map(), from, depth }
+    })
   }
 
   #take(place: Place): number {

@@ -27,8 +27,7 @@ export class Steps {
 
   /** Each path with each step that can follow it, in batches. A CONSTRAINT doesn't apply to a log. */
   async *after(ways: ReadonlyArray<Way>, action: string | undefined, place: string): AsyncGenerator<Array<Way>> {
-    const known = this.#known.get(action) ?? new Map<number, ReadonlyArray<Edge>>()
-    this.#known.set(action, known)
+    const known = this.#known.getOrInsertComputed(action, () => new Map())
     const options = { properties: this.#properties, ...action === undefined ? {} : { action } }
     for (let start = 0; start < ways.length; start += statesPerRequest) {
       if (known.size > maxRemembered) known.clear()

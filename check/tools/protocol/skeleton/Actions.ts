@@ -89,15 +89,13 @@ export class Actions {
     const values = [...new Set(calls.map(({ args }) => args[k]))]
     const type = this.#types.of(parameter, values)
     const literals = values.map(type.literal).sort(new Intl.Collator("en", { numeric: true }).compare)
-    const key = literals.join()
-    let name = this.#constants.get(key)
-    if (name === undefined) {
-      this.#constants.set(key, name = identifier(`${parameter}Values`, this.#taken))
+    return this.#constants.getOrInsertComputed(literals.join(), () => {
+      const name = identifier(`${parameter}Values`, this.#taken)
       this.declarations.push(
         ...literals.length > mostListed ? [`// TODO: these are ${mostListed} of the values. Compute all.`] : [],
         ...listLines(`const ${name}: ReadonlyArray<${type.text}> = [`, literals.slice(0, mostListed), "]")
       )
-    }
-    return name
+      return name
+    })
   }
 }

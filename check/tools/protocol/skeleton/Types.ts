@@ -24,13 +24,11 @@ export class Types {
   #alias(owner: string, variants: ReadonlyArray<string>): string {
     const text = variants.join(" | ")
     if (text.length <= longestInline) return text
-    let name = this.#aliases.get(text)
-    if (name === undefined) {
-      name = identifier(`${owner.charAt(0).toUpperCase()}${owner.slice(1)}Item`, this.#taken)
-      this.#aliases.set(text, name)
+    return this.#aliases.getOrInsertComputed(text, () => {
+      const name = identifier(`${owner.charAt(0).toUpperCase()}${owner.slice(1)}Item`, this.#taken)
       if (variants.length === 1) this.declarations.push(`type ${name} = ${text}`)
       else this.declarations.push(`type ${name} =`, ...variants.map((variant) => `  | ${variant}`))
-    }
-    return name
+      return name
+    })
   }
 }

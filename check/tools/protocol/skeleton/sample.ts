@@ -37,7 +37,7 @@ export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Wa
   const calls = new Map<string, Array<Call>>()
   const counts = () => ({ states: seen.size })
   const meet = (action: string, { inside, to }: Edge): void => {
-    if (inside && !seen.has(to)) listAt(waiting, action).push(to)
+    if (inside && !seen.has(to)) waiting.getOrInsert(action, []).push(to)
     seen.add(to)
   }
 
@@ -55,7 +55,7 @@ export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Wa
     for (const [index, edges] of reply.value.entries()) {
       for (const edge of edges) {
         const { action, args, state } = stepOf(edge.label, variablesOf(batch[index]!))
-        listAt(calls, action).push({ from: state, args })
+        calls.getOrInsert(action, []).push({ from: state, args })
         meet(action, edge)
       }
     }
@@ -63,6 +63,3 @@ export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Wa
   }
   return { init, states: [...seen].map(variablesOf), calls, isComplete }
 }
-
-const listAt = <T>(lists: Map<string, Array<T>>, key: string): Array<T> =>
-  lists.get(key) ?? lists.set(key, []).get(key)!

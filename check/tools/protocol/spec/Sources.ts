@@ -35,9 +35,9 @@ export class Sources {
     const file = this.readable.files.get(module!)
     const translation = this.readable.translations?.get(module!)
     if (file === undefined) return undefined
-    if (!this.lines.has(file)) this.lines.set(file, readFileSync(file, "utf8").split(/\r\n?|\n/))
+    const lines = this.lines.getOrInsertComputed(file, () => readFileSync(file, "utf8").split(/\r\n?|\n/))
     const [line, column, lastLine, lastColumn] = numbers.map(Number) as [number, number, number, number]
-    const text = (translation?.lines ?? this.lines.get(file)!).slice(line - 1, lastLine)
+    const text = (translation?.lines ?? lines).slice(line - 1, lastLine)
       .map((text, k) => columns(text, k === 0 ? column : 1, line + k === lastLine ? lastColumn : Infinity))
     return { place: `${basename(file)}:${originalLine(line, translation)}`, text: text.join("\n") }
   }

@@ -194,13 +194,10 @@ export class Evidence {
 
   /** A reason why one transaction committed before another took its snapshot. */
   #link(from: number, to: number): Dependency | undefined {
-    const key = `${from} ${to}`
-    if (!this.#links.has(key)) {
+    return this.#links.getOrInsertComputed(`${from} ${to}`, () => {
       const isSerial = includes(this.#level, "serializable")
-      const link = this.#observed(from, to) ?? this.#ended(from, to) ?? (isSerial ? this.#miss(from, to, 0) : undefined)
-      this.#links.set(key, link)
-    }
-    return this.#links.get(key)
+      return this.#observed(from, to) ?? this.#ended(from, to) ?? (isSerial ? this.#miss(from, to, 0) : undefined)
+    })
   }
 
   #ended(from: number, to: number): Dependency | undefined {
@@ -269,8 +266,7 @@ export class Evidence {
     const accesses = new Map<number, Access>()
     for (const i of operationsOf(history, transaction)) {
       if (versions[i] === NONE) continue
-      const access = accesses.get(history.keys.at(i)) ?? { firstRead: NONE, firstWrite: NONE, lastWrite: NONE }
-      accesses.set(history.keys.at(i), access)
+      const access = accesses.getOrInsert(history.keys.at(i), { firstRead: NONE, firstWrite: NONE, lastWrite: NONE })
       if (history.kinds.at(i) === WRITE) {
         // In the order of versions: a list may show the appends of one transaction in another order than their own.
         if (access.firstWrite === NONE || versions[i]! < versions[access.firstWrite]!) access.firstWrite = i

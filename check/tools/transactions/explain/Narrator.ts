@@ -55,8 +55,7 @@ export class Narrator {
   }
 
   name(transaction: number): string {
-    if (!this.#names.has(transaction)) this.#names.set(transaction, `T${this.#names.size + 1}`)
-    return this.#names.get(transaction)!
+    return this.#names.getOrInsertComputed(transaction, () => `T${this.#names.size + 1}`)
   }
 
   operations(transaction: number): Operations {
