@@ -3,6 +3,7 @@ import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import * as Runtime from "effect/Runtime"
 import { printableText } from "../../check/tools/pages/text.ts"
+import { errorMessage } from "../../src/wire/errors.ts"
 import { ourMistake } from "./exitCodes.ts"
 
 /** Every failure ends as one line on stderr and a documented exit code; only our own mistakes show a stack. */
@@ -15,7 +16,7 @@ export const exitCodeOf = (exit: Exit.Exit<unknown, unknown>): number => {
   const code = typeof error === "object" && error !== null && Runtime.errorExitCode in error
     ? Number(error[Runtime.errorExitCode])
     : undefined
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessage(error)
   if (code === undefined) console.error(Cause.pretty(exit.cause))
   else if (message !== "") console.error(printableText(message))
   return code ?? ourMistake

@@ -4,6 +4,7 @@ import { realpathSync } from "node:fs"
 import { relative } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { ProtocolError } from "../../entries/protocol.ts"
+import { isError } from "../../src/wire/errors.ts"
 
 export interface Exports {
   readonly default: object
@@ -25,7 +26,7 @@ const placeIn = (stack: string): string | undefined => {
 
 /** The stack of a syntax error in a JavaScript module has no line, but `node --check` prints it. */
 const placeOf = (file: string, error: unknown): string | undefined => {
-  if (!(error instanceof Error)) return undefined
+  if (!isError(error)) return undefined
   const place = placeIn(error.stack ?? "")
   if (place !== undefined || !(error instanceof SyntaxError) || !/\.m?js$/.test(file)) return place
   const options = { encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" } as const

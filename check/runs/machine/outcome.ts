@@ -1,5 +1,6 @@
 /** One call of `apply`, and the comparison of two calls. */
 import { reasonOf } from "../../../src/replica/machine/reasons.ts"
+import { isError } from "../../../src/wire/errors.ts"
 import { difference, show } from "./difference.ts"
 import type { Difference } from "./difference.ts"
 import { Finding } from "./Finding.ts"
@@ -24,8 +25,7 @@ export const outcomeOf = (call: () => unknown, surroundings = usual, used = new 
   throw new Finding("ReturnsPair", `apply returns ${returned}; it must return [state, result] synchronously`)
 }
 
-export const thrownText = (error: unknown): string =>
-  error instanceof Error ? `${error.name}: ${reasonOf(error)}` : show(error)
+export const thrownText = (error: unknown): string => isError(error) ? `${error.name}: ${reasonOf(error)}` : show(error)
 
 const described = (outcome: Outcome): string =>
   outcome.type === "threw" ? `the error ${show(reasonOf(outcome.error))}` : `the result ${show(outcome.result)}`

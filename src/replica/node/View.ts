@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Applied, RunningReplica } from "../../shell/replica/Replicated.ts"
+import { toError } from "../../wire/errors.ts"
 import { startTask } from "../../wire/Tasks.ts"
 import { Removal, Stopped } from "./errors.ts"
 
@@ -77,7 +78,7 @@ export const watch = Effect.fnUntraced(function*<State>(
   const stopBy = (failure: Cause.Cause<unknown>): void => {
     if (Cause.hasInterruptsOnly(failure)) return
     const thrown = Cause.squash(failure)
-    const cause = thrown instanceof Error ? thrown : new Error(String(thrown))
+    const cause = toError(thrown)
     view.stop(new Stopped({ reason: `${replica.id} has stopped: ${cause.message}`, cause }))
   }
   yield* Effect.raceFirst(replica.failed, removed).pipe(

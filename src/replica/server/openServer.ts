@@ -12,6 +12,7 @@ import type { ServerOptions, Service } from "../../shell/startup/Assembly.ts"
 import { presentId } from "../../shell/startup/Identity.ts"
 import { logStart } from "../../shell/startup/Ports.ts"
 import { layerProcessHealth } from "../../shell/monitoring/ProcessHealth.ts"
+import { errorMessage } from "../../wire/errors.ts"
 import { startTask, startTaskIn } from "../../wire/Tasks.ts"
 import { Mail } from "../../shell/Transport.ts"
 import { serverNameOf } from "../../wire/ServerAddresses.ts"
@@ -34,7 +35,7 @@ export type { StartOptions } from "./options.ts"
 const asStartError = (cause: Cause.Cause<unknown>): Effect.Effect<never, StartError> => {
   if (Cause.hasInterruptsOnly(cause)) return Effect.interrupt
   const error = Cause.squash(cause)
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessage(error)
   return Effect.fail(error instanceof StartError ? error : new StartError({ message, cause: error }))
 }
 

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { Sliced } from "../../raft/Machine.ts"
 import type { Index } from "../../raft/Server.ts"
+import { isError, toError } from "../../wire/errors.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Omitted, OutlinedDigest } from "./Outline.ts"
 
@@ -81,7 +82,7 @@ export class Hasher<State> {
     // A state from before the latest snapshot would need memory that the leader's estimate does not cover.
     while (this.#work === work && work.index >= snapshotIndex()) {
       const slice = this.#slice(work.slices)
-      if (slice instanceof Error) {
+      if (isError(slice)) {
         this.failure = `the state at index ${work.index} cannot be hashed, so writes are refused: ${slice.message}`
         break
       }
@@ -101,7 +102,7 @@ export class Hasher<State> {
     try {
       return slices.next()
     } catch (cause) {
-      return cause instanceof Error ? cause : new Error(String(cause))
+      return toError(cause)
     } finally {
       this.budget.spend(startedAt, groups() * (now(clock) - startedAt))
     }

@@ -8,6 +8,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { Machine } from "../../raft/Machine.ts"
 import type { Index, Server, ServerId, Snapshot } from "../../raft/Server.ts"
+import { errorMessage } from "../../wire/errors.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Configuration } from "../Configuration.ts"
 import { SliceSizes } from "../SliceSizes.ts"
@@ -170,7 +171,7 @@ export class Snapshots<State> {
 
   /** The log still holds every entry, so the server goes on. A later state may be one that can be encoded. */
   readonly #giveUp = Effect.fnUntraced({ self: this }, function*(error: unknown, report: () => void) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessage(error)
     const warning = Effect.logWarning(`a snapshot failed, so the log keeps growing: ${message}`)
     if (message !== this.error) yield* Effect.annotateLogs(warning, { server: this.#id })
     this.error = message

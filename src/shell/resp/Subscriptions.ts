@@ -94,16 +94,14 @@ export class Subscriptions {
 
   #feedOf(range: KeyRange): Feed {
     const id = `${range.shard} ${range.prefix}`
-    const known = this.#feeds.get(id)
-    if (known !== undefined) return known
-    const subscriptions = new Set<Subscription>()
-    const watch = new RangeWatch(range, {
-      send: (part) => this.#send(part, subscriptions),
-      end: () => this.#connection.pushes.close()
+    return this.#feeds.getOrInsertComputed(id, () => {
+      const subscriptions = new Set<Subscription>()
+      const watch = new RangeWatch(range, {
+        send: (part) => this.#send(part, subscriptions),
+        end: () => this.#connection.pushes.close()
+      })
+      return { id, watch, subscriptions }
     })
-    const feed = { id, watch, subscriptions }
-    this.#feeds.set(id, feed)
-    return feed
   }
 
   /** Every change of a part has happened, so its messages do not wait for the rest of the view. */

@@ -33,8 +33,10 @@ const watch = ([, word, prefix, ...rest]: ReadonlyArray<Bytes>, client: Client, 
   if (more.length > 0 || (shard !== undefined && readInteger(shard) === undefined)) return syntaxError
   const problem = shardProblem(shard, server, "say which one to watch")
   if (problem !== undefined) return problem
-  const watches = watchesOf.get(client) ?? new ConnectionWatches(client, (answer) => errorOf(answer, server))
-  watchesOf.set(client, watches)
+  const watches = watchesOf.getOrInsertComputed(
+    client,
+    () => new ConnectionWatches(client, (answer) => errorOf(answer, server))
+  )
   if (watches.has(id)) return error("ERR this connection already has a watch with that id")
   const request = {
     prefix: prefix!,

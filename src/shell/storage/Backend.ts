@@ -18,6 +18,7 @@ import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import type { Snapshot } from "../../raft/Server.ts"
+import { errorMessage } from "../../wire/errors.ts"
 import { Storage, StorageError } from "../Storage.ts"
 import type { StorageRecord } from "../Storage.ts"
 import { advance, durable, endOf } from "./Image.ts"
@@ -46,7 +47,7 @@ export const storageOf = Effect.fnUntraced(function*(
     Effect.sync(() => void (stopped ??= new StorageError({ kind: "stopped", file: where, reason })))
   const stopAfter = (cause: Cause.Cause<StorageError>): Effect.Effect<void> => {
     const error = Cause.squash(cause)
-    return stop(`the storage accepts no more writes after "${error instanceof Error ? error.message : String(error)}"`)
+    return stop(`the storage accepts no more writes after "${errorMessage(error)}"`)
   }
   const unlessStopped = <A>(work: () => Effect.Effect<A, StorageError>): Effect.Effect<A, StorageError> =>
     Effect.suspend(() => stopped === undefined ? work() : Effect.fail(stopped))

@@ -22,6 +22,7 @@ import { InspectReplica } from "../../../../src/shell/startup/GroupReplica.ts"
 import type { Inspector } from "../../../../src/shell/startup/GroupReplica.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
+import { errorStack } from "../../../../src/wire/errors.ts"
 import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { Machines } from "../replicas/Machines.ts"
@@ -180,7 +181,7 @@ export class SystemWorld extends Machines<Program> {
       return this.sockets.during(() => this.tellStory(scenario, limitMs))
     } catch (defect) {
       // An exception in a callback ends a real process.
-      this.violate("Exception", defect instanceof Error ? defect.stack ?? defect.message : String(defect))
+      this.violate("Exception", errorStack(defect))
       return this.violation
     }
   }

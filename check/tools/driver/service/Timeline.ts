@@ -1,6 +1,7 @@
 /** The events of a run. It calls the student's methods, so that each effect, fault and exception has its event. */
 import { format } from "node:util"
 import { Script } from "node:vm"
+import { isError } from "../../../../src/wire/errors.ts"
 import { type Breach, type Fault, nameOf } from "./Fault.ts"
 import { recordHelpers } from "./helpers.ts"
 
@@ -33,7 +34,7 @@ export class Misuse extends Error {}
 
 /** With the line of the student's file, if the stack has one. */
 export const errorText = (error: unknown, file: string): string => {
-  const place = new RegExp(`\\b${file}:\\d+`).exec(error instanceof Error ? error.stack ?? "" : "")
+  const place = new RegExp(`\\b${file}:\\d+`).exec(isError(error) ? error.stack ?? "" : "")
   return `${error instanceof Misuse ? error.message : String(error)}${place ? ` (${place[0]})` : ""}`
 }
 

@@ -1,5 +1,6 @@
 /** The process that `spawnStarter` starts. It is the starter's `main.ts`, with a check of each step. */
 import { createInterface } from "node:readline"
+import { errorStack } from "../../../../src/wire/errors.ts"
 import { loadAdapter } from "./loadAdapter.ts"
 
 // Stdout is reserved for the replies.
@@ -7,8 +8,7 @@ console.log = console.info = console.debug = console.error
 
 const adapter = await loadAdapter(process.argv[2]!, process.argv[3]).catch((error: unknown): never => {
   // A report shows only the end of stderr, from which Node's own frames would push the line of a syntax error.
-  const text = error instanceof Error ? error.stack ?? error.message : String(error)
-  console.error(text.replace(/\n +at .*node:internal.*/g, ""))
+  console.error(errorStack(error).replace(/\n +at .*node:internal.*/g, ""))
   process.exit(1)
 })
 createInterface({ input: process.stdin }).on("line", (line) => {

@@ -1,6 +1,7 @@
 // A second look at a state graph in which TLC found no violation. It answers what TLC does not: whether a constraint,
 // a view or a symmetry has hidden anything, which actions were never enabled, and which properties say less than they
 // seem to. It ends as soon as all that is known.
+import { errorMessage } from "../../../../src/wire/errors.ts"
 import { grouped } from "../../pages/text.ts"
 import type { TlcReport } from "../../tlc/Report.ts"
 import { labelText, stepOf, withNotes } from "../finding/index.ts"
@@ -159,7 +160,7 @@ export async function surveyed(
     const ended = await watch.race(survey(spec), () => finding.counts)
     return "stopped" in ended ? without(ended.stopped) : ended.value
   } catch (error) {
-    return without({ title: error instanceof Error ? error.message : String(error) })
+    return without({ title: errorMessage(error) })
   } finally {
     await spec?.close()
   }

@@ -1,4 +1,5 @@
 /** Runs one instance of the implementation from start to stop, and judges each call against the graph. */
+import { isError } from "../../../../src/wire/errors.ts"
 import { Stopped } from "../finding/Budget.ts"
 import type { Budget } from "../finding/Budget.ts"
 import { labelText, stepOf } from "../finding/index.ts"
@@ -36,7 +37,7 @@ const isThenable = <T>(value: T | PromiseLike<T>): value is PromiseLike<T> =>
   typeof (value as Partial<PromiseLike<T>> | undefined)?.then === "function"
 
 const errorText = (error: unknown): string =>
-  typeof error === "object" && !(error instanceof Error) ? JSON.stringify(error) : String(error)
+  typeof error === "object" && !isError(error) ? JSON.stringify(error) : String(error)
 
 export interface Setting<Instance> {
   readonly driver: Driver<Instance>
