@@ -2,7 +2,7 @@
  * Benchmark of `conform`: trace lines of other Raft implementations checked per second, including parsing. Run `node
  * bench/conform.ts`.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempDisposableSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { judge } from "../check/tools/conformance/judge.ts"
@@ -32,18 +32,14 @@ const run = function*(terms: number): Generator<string> {
 
 /** Throws unless the checker accepts the run. `seconds` is CPU time. */
 export const measureConformance = async (terms = 1500): Promise<{ lines: number; seconds: number }> => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-bench-"))
-  try {
-    const file = join(folder, "run.ndjson")
-    writeFileSync(file, [...run(terms)].join(""))
-    const start = process.cpuUsage()
-    const { lines, status } = await judge([file])
-    const { system, user } = process.cpuUsage(start)
-    if (status !== "accepted") throw new Error(`conform: a correct run is ${status}`)
-    return { lines, seconds: (system + user) / 1e6 }
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "lockstep-bench-"))
+  const file = join(folder.path, "run.ndjson")
+  writeFileSync(file, [...run(terms)].join(""))
+  const start = process.cpuUsage()
+  const { lines, status } = await judge([file])
+  const { system, user } = process.cpuUsage(start)
+  if (status !== "accepted") throw new Error(`conform: a correct run is ${status}`)
+  return { lines, seconds: (system + user) / 1e6 }
 }
 
 if (import.meta.main) {

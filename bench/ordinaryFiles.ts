@@ -1,5 +1,5 @@
 /** The rows of `just bench-verify` on ordinary files, whose reading takes longer than their check. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempDisposableSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -114,12 +114,8 @@ const readCommitted = (folder: string): Row => {
 const inFolder =
   (measure: (folder: string, contest: Contest) => Row | Promise<Row>) =>
   async (contest: Contest): Promise<ReadonlyArray<Row>> => {
-    const folder = mkdtempSync(join(tmpdir(), "lockstep-files-"))
-    try {
-      return [await measure(folder, contest)]
-    } finally {
-      rmSync(folder, { recursive: true })
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), "lockstep-files-"))
+    return [await measure(folder.path, contest)]
   }
 
 export const ordinaryFiles: ReadonlyArray<{ rows: ReadonlyArray<string>; measure: ReturnType<typeof inFolder> }> = [

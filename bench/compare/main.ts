@@ -3,7 +3,7 @@
  * `just bench-compare --other CHECKOUT [--quick] [--only SECTION]... [--histories DIRECTORY]... [--rounds N] [--seed N]`.
  * The exit code is 2 for bad usage, 3 if a row failed, and otherwise 4 if a row did not run.
  */
-import { existsSync, mkdtempSync, rmSync } from "node:fs"
+import { existsSync, mkdtempDisposableSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { grouped } from "../../check/tools/support/figures.ts"
@@ -41,18 +41,16 @@ interface Side {
 }
 
 const measureOnce = async (job: Job, side: Side): Promise<void> => {
-  const directory = mkdtempSync(join(tmpdir(), "bench-compare-"))
-  removeWithUs(directory)
+  using directory = mkdtempDisposableSync(join(tmpdir(), "bench-compare-"))
+  removeWithUs(directory.path)
   try {
-    const measurement = await job.measure(side.checkout, directory)
+    const measurement = await job.measure(side.checkout, directory.path)
     const isValid = (figure: number): boolean =>
       figure === 0 ? job.allowsZero === true : figure > 0 && figure < Infinity
     if (!measurement.figures.every(isValid)) throw new Error("a figure is missing")
     side.measurements.push(measurement)
   } catch (error) {
     side.error = error as Error
-  } finally {
-    rmSync(directory, { recursive: true })
   }
 }
 

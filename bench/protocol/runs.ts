@@ -1,7 +1,7 @@
 /** Timed runs of TLC and of the command line on the models. */
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { copyFileSync, mkdtempDisposableSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -69,10 +69,6 @@ export const writeModel = (directory: string, module: string, quick: boolean): v
 /** Calls `work` with a temporary directory and TLC's jar. */
 export const withJar = async <R>(work: (directory: string, jar: string) => R): Promise<R> => {
   const jar = await Effect.runPromise(Effect.provide(projectJar, NodeServices.layer))
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-bench-"))
-  try {
-    return work(directory, jar)
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "lockstep-bench-"))
+  return work(directory.path, jar)
 }

@@ -2,7 +2,7 @@
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempDisposableSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { commandLine } from "../../check/tools/driver/report/quoted.ts"
@@ -39,14 +39,11 @@ const gradeOnSomeRaft = async (given: Flags, stage: ServiceStage, signal: AbortS
   const own = Option.isNone(given.stage) ? await gradeOn(given, stage, given.words[0]!, signal) : undefined
   if (own !== undefined) return { ...own, raft: "own" }
   // Node loads no TypeScript from node_modules, where an installed example is.
-  const directory = mkdtempSync(join(tmpdir(), "lockstep-raft-"))
-  try {
-    for (const [name, text] of Object.entries(starterFiles(stages.length))) writeFileSync(join(directory, name), text)
-    const grade = await gradeOn(given, stage, directory, signal)
-    return grade && { ...grade, raft: "example" }
-  } finally {
-    rmSync(directory, { recursive: true, force: true })
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "lockstep-raft-"))
+  for (const [name, text] of Object.entries(starterFiles(stages.length)))
+    writeFileSync(join(directory.path, name), text)
+  const grade = await gradeOn(given, stage, directory.path, signal)
+  return grade && { ...grade, raft: "example" }
 }
 
 /** Fails unless the stage passes. With `--json`, only the last stage that is graded prints a document. */

@@ -1,5 +1,5 @@
 /** Input files that can be read twice. Input from a pipe is copied to a temporary file. */
-import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs"
+import { closeSync, mkdtempDisposableSync, openSync, statSync, writeSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { blocksOf, nameOf, STANDARD_INPUT } from "../linearizability/files/blocks.ts"
@@ -29,14 +29,10 @@ export const withInputs = async <A>(
   use: (inputs: ReadonlyArray<Input>) => Promise<A>
 ): Promise<A> => {
   if (!paths.some(isPipe)) return use(paths.map((path) => ({ path, name: path })))
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-conform-"))
-  try {
-    const inputs: Array<Input> = []
-    for (const [n, path] of paths.entries()) {
-      inputs.push(isPipe(path) ? await kept(path, join(folder, String(n)), signal) : { path, name: path })
-    }
-    return await use(inputs)
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
+  using folder = mkdtempDisposableSync(join(tmpdir(), "lockstep-conform-"))
+  const inputs: Array<Input> = []
+  for (const [n, path] of paths.entries()) {
+    inputs.push(isPipe(path) ? await kept(path, join(folder.path, String(n)), signal) : { path, name: path })
   }
+  return await use(inputs)
 }
