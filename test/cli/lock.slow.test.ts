@@ -48,8 +48,10 @@ test("lock runs the command with the token, exits with the command's code, and r
   cluster.kv = { ...cluster.kv, data: tableOf([["l:token", "7"]]) }
   const program =
     "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
-  expect(await lock(program).ended).toEqual({ status: 9, stdout: "l 8 -x\n", stderr: "" })
-  expect([has("l"), has("l:token")]).toEqual([null, "8"])
+  const ended = await lock(program).ended
+  expect(Number(has("l:token"))).toBeGreaterThan(7)
+  expect(ended).toEqual({ status: 9, stdout: `l ${has("l:token")} -x\n`, stderr: "" })
+  expect(has("l")).toBeNull()
 })
 
 test("--ephemeral leaves no key, and put accepts its token only while the lock is held", async () => {
@@ -116,7 +118,7 @@ test.each([["SIGTERM", 143], ["SIGHUP", 129], ["SIGINT", 130], ["the command's e
     await until("the child to be asked to end", () => said().includes("asked"))
     // An early release needs some time to show. A slow machine can only hide it.
     await sleep(200)
-    expect([has("l"), child.exitCode]).toEqual(["1", null])
+    expect([has("l"), child.exitCode]).toEqual([expect.stringMatching(/^\d{15}$/), null])
     process.kill(parseInt(said()), "SIGKILL")
     expect(await ended).toMatchObject({ status, stderr: "" })
     expect(has("l")).toBe(null)

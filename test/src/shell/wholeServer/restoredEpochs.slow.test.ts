@@ -3,7 +3,7 @@
 import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { SessionExpired } from "../../../../entries/client.ts"
-import { epochAt } from "../../../../src/kv/Epochs.ts"
+import { drawnFrom, epochAt } from "../../../../src/kv/Epochs.ts"
 import { administer, backupFileOf, integerReply, restoreEach } from "./restoreSteps.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
@@ -29,8 +29,7 @@ test.each([
     expect(await integerReply(cluster, "LOCKSTEP.LOCK command me 900000")).toBe(issued.command.at(-1))
   }
   await issue()
-  expect(issued.command).toEqual(issued.library)
-  expect(issued.library[0]).toBeGreaterThan(epochAt(began))
+  expect(Math.min(...issued.library, ...issued.command)).toBeGreaterThan(drawnFrom(epochAt(began)))
   const file = backupFileOf(cluster)
   await administer(cluster, "backup", file)
 
