@@ -62,7 +62,7 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
     "At the end, a read at s2 finds the key present again."
   ]],
   ["EP4", "NeverAgain", [
-    "The restored cluster issues session id 2, although session id 2 was issued before the restore."
+    "The restored cluster issues token 3002, although token 3002 was issued before the restore."
   ]],
   ["V03", "CommandsAreDecodable", [
     "The log has a command of version 2, while the group has version 1.",

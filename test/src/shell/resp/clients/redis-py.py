@@ -108,8 +108,8 @@ def token():
         written = all.execute() == [True]
     released = client.execute_command("DELEX", "report", "IFEQ", first)
     return (
-        [[int(one) for one in changed], 0 < left <= 5_001 or left, first > 0, again, other, held, written, released, lock("b")],
-        [[1, 0, 1], True, True, first, None, True, True, 1, first + 1],
+        [[int(one) for one in changed], 0 < left <= 5_001 or left, first > 0, again, other, held, written, released, lock("b") > first],
+        [[1, 0, 1], True, True, first, None, True, True, 1, True],
     )
 
 

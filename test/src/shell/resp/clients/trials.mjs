@@ -116,8 +116,8 @@ export const trials = async (mode, client) => {
     const tokens = [await lock("a"), await lock("a"), await lock("b")]
     const released = await client.call(["DELEX", "report", "IFEQ", `${tokens[0]}`])
     return [
-      [changed, left > 0 && left <= 5_001 || left, tokens[0] > 0, tokens, released, await lock("b")],
-      [[1, 0, 1], true, true, [tokens[0], tokens[0], null], 1, tokens[0] + 1]
+      [changed, left > 0 && left <= 5_001 || left, tokens[0] > 0, tokens, released, await lock("b") > tokens[0]],
+      [[1, 0, 1], true, true, [tokens[0], tokens[0], null], 1, true]
     ]
   })
   await check("another database is refused, and nothing is written", async () => {

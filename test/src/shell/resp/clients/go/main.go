@@ -163,8 +163,8 @@ func main() {
 			return nil, nil, err
 		}
 		next, err := lock("b").Int()
-		return list{changed, left > 0 && left <= 5_001*time.Second, again, released, lock("a").Err(), next},
-			list{list{true, false, true}, true, token, 1, redis.Nil, token + 1}, err
+		return list{changed, left > 0 && left <= 5_001*time.Second, again, released, lock("a").Err(), next > token},
+			list{list{true, false, true}, true, token, 1, redis.Nil, true}, err
 	})
 	check("another database is refused, and nothing is written", func() (any, any, error) {
 		another := options
