@@ -205,7 +205,10 @@ describe.skipIf(!hasOpenssl)("over TLS (needs the openssl command, version 3)", 
     expect(cluster.asked).toEqual([])
   })
 
-  test.each(["reader/OU=read-only", "localhost,IP:127.0.0.1"])("a client that has only addresses refuses the certificate %s", async (name) => {
+  test.each([
+    ["reader/OU=read-only", /the certificate has OU=read-only, so it is no server's: CN=reader/],
+    ["localhost,IP:127.0.0.1", /the certificate names no server id, such as s1: .*CN=localhost/]
+  ])("a client that has only addresses refuses the certificate %s", async (name, reason) => {
     const { ann, [name]: other } = certificates(["ann", name])
     await cluster.stop()
     cluster = await RespCluster.start([other, other, other])
@@ -213,7 +216,7 @@ describe.skipIf(!hasOpenssl)("over TLS (needs the openssl command, version 3)", 
     onTestFinished(client.close)
     // A slow machine may end a call before the handshake.
     await expect.poll(() => client.put("k", "v").then(() => "done", ({ message }) => message), { timeout: 20_000 })
-      .toMatch(/the certificate names no server id, such as s1: .*CN=(reader|localhost)/)
+      .toMatch(reason)
     expect(cluster.asked).toEqual([])
   })
 })
