@@ -1,5 +1,3 @@
-import { setImmediate } from "node:timers/promises"
-
 export interface Queue {
   readonly enqueue: (job: string) => Promise<void>
   readonly claim: () => Promise<string | null>
@@ -12,7 +10,7 @@ export const startQueue = ({ hasRace }: { readonly hasRace: boolean }): Queue =>
     enqueue: async (job) => void (ready = [job, ...ready]),
     claim: async () => {
       const [job = null] = ready
-      if (hasRace) await setImmediate()
+      if (hasRace) await new Promise((resolve) => setTimeout(resolve))
       ready = ready.filter((other) => other !== job)
       return job
     }
