@@ -120,6 +120,7 @@ CheckAction(c) ==
 \* LOCKSTEP.LOCK, as one step, because no server outlives a restore. An owner that keeps its lock is told the same token again.
 AskAction(c) ==
   /\ state.keys.lock \in {0, state.keys.owner} /\ Spend("asks")
+  /\ ~ Lock!isForeign(stored(state.keys.greatest), opened(state).session)
   /\ LET held == stored(state.keys.lock)
          greatest == stored(state.keys.greatest)
          token == Lock!tokenFor(Lock!drawnFrom(opened(state).session), greatest)

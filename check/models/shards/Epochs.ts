@@ -206,9 +206,10 @@ const AskAction: Outcome = (w, isSharded) => {
   const { keys } = w.state
   if (keys.lock !== 0 && keys.lock !== keys.owner) return undefined
   const [held, greatest] = [textOf(keys.lock), textOf(keys.greatest)]
+  const [drawing, session] = opened(w.state, isSharded)
+  if (Epochs.isForeign(greatest, session)) return undefined
   if (held !== null && isValid(name, held, false, greatest) && isCurrent(w, keys.lock))
     return Tell(w, "token", keys.lock)
-  const [drawing, session] = opened(w.state, isSharded)
   const token = tokenFor(Epochs.drawnFrom(session), greatest)
   const [state] = after(drawing, Owned(name, owner, token, Take(name, held, greatest, token, tokenKey(name), leaseMs)))
   return Issue({ ...w, state }, "token", token - baseDifference)

@@ -181,7 +181,8 @@ export const actionSentences: Readonly<Record<string, Sentences>> = {
     Apply: "% applies the next log entry",
     Snapshot: "% takes a snapshot",
     InstallSnapshot: "% installs another server's snapshot",
-    Restart: "% restarts, with the same program or another"
+    Restart: "% restarts, with the same program or another",
+    StartEmpty: "% starts on an empty directory, with any program"
   },
   rehearsals: {
     Install: "% restarts with another migrate",
