@@ -294,7 +294,10 @@ export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
     holds: ({ after, before, label }) => {
       const isPermanent = (key: string): boolean =>
         stored(after, key) !== null && Table.get(after.kv.ends ?? Table.empty, key) === undefined
-      return !label.startsWith("ConfirmEphemeralAction") || stored(before, tokenKey(name)) !== null
+      // As in the specification, the step counts by its effect, whichever action has taken it.
+      const isEphemeral = label.startsWith("Confirm")
+        && bounds.clients.some((c) => isDeepStrictEqual(Confirm(true)(bounds, before, c)?.kv.data, after.kv.data))
+      return !isEphemeral || stored(before, tokenKey(name)) !== null
         || ![name, tokenKey(name), ownerKey(name)].some(isPermanent)
     }
   },
