@@ -52,7 +52,7 @@ export class ValueLabels {
     const text = printable(given)
     if (text.length > length && !this.#numbers.has(text)) this.#numbers.set(text, this.count + 1)
     const label = text.length > length ? numbered(this.#numbers.get(text)!, text, length) : text
-    if (length === wholeLength && text.length > aroundDifference) this.#comparable.set(label, text)
+    if (length >= wholeLength && text.length > aroundDifference) this.#comparable.set(label, text)
     return label
   }
 
@@ -71,7 +71,7 @@ export class ValueLabels {
       }))
       .sort((a, b) => sentence.indexOf(a.label) - sentence.indexOf(b.label))
     for (const value of values) {
-      const [nearest] = values.filter((other) => other.name !== value.name)
+      const [nearest] = values.filter((other) => other.name !== value.name && other.text !== value.text)
         .map((other) => ({ other, at: commonLength(value.text, other.text) })).sort((a, b) => b.at - a.at)
       if (nearest === undefined || nearest.at < aroundDifference) continue
       const { at, other } = nearest

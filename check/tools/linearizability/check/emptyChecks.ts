@@ -83,12 +83,20 @@ const isUntouched = (history: History, model: Model, isOwnModel: boolean): boole
     if (!isOwnModel && x.op === "read") return false
     return !(model.equal?.(model.init, next) ?? isDeepStrictEqual(model.init, next))
   }
+  // A call may need an earlier one, as a deposit needs its account.
+  const stepFromInit = (x: Operation): unknown => {
+    try {
+      return model.step(model.init, x)
+    } catch {
+      return undefined
+    }
+  }
   let hasUpdates = !isOwnModel
   for (let row = 0; row < history.length; row++) {
     const hasAnswer = isAnswered(history, row)
     if (!hasAnswer && hasUpdates) continue
     const x = history.operation(row)
-    const next: unknown = model.step(model.init, x)
+    const next = stepFromInit(x)
     if (hasAnswer && (next === undefined || isUpdate(x, next))) return false
     hasUpdates ||= !hasAnswer && next !== undefined && isUpdate(x, next)
   }

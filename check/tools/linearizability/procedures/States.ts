@@ -46,16 +46,15 @@ export class States<S> {
   }
 
   #areEqual(a: S, b: S): boolean {
-    const { equal, hash } = this.#model
-    if (hash === undefined) return isSameState(a, b) && (equal === undefined || equal(a, b))
-    if (equal !== undefined) return equal(a, b)
+    const model = this.#model
+    if (model.hash === undefined) return isSameState(a, b) && (model.equal === undefined || model.equal(a, b))
+    if (model.equal !== undefined) return model.equal(a, b)
     return isJson(a) && isJson(b) ? isSameState(a, b) : this.#refuse()
   }
 
   #hashOf(state: S): number {
-    const { hash } = this.#model
-    if (hash === undefined) return this.#hashOfJson(state)
-    const key = hash(state)
+    if (this.#model.hash === undefined) return this.#hashOfJson(state)
+    const key = this.#model.hash(state)
     // A text from `hash` stands for a state of about its size.
     if (typeof key === "string") this.#size += (key === state ? 1 : 2) * CHARACTER_BYTES * key.length
     const known = this.#keys.get(key)

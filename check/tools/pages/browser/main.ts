@@ -132,7 +132,8 @@ class Page {
     this.#order = 0
     this.#isNarrow = false
     // A long name would push the cause out of view.
-    $("reason").replaceChildren(...textNodes(printable(reasonOf(sheet)).replace(keyText(sheet.name), () => this.#nameOf(sheet))))
+    const reason = printable(reasonOf(sheet)).replace(keyText(sheet.name), (name) => this.#labels.of(name, sheetNameLength))
+    $("reason").replaceChildren(...textNodes(reason))
     this.#listSheets()
     this.#show(this.#drawing.scene)
     this.#showFirst()

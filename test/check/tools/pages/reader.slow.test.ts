@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pictureAsPage } from "../../../../check/tools/pages/Page.ts"
-import { checkLinearizable, counter, History } from "../../../../entries/linearizability.ts"
+import { checkLinearizable, counter, History, kv } from "../../../../entries/linearizability.ts"
 import { pageOf } from "../../../../entries/protocol.ts"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { findChromium, goToDrawn, openChromium } from "../../../support/Chromium.ts"
@@ -59,6 +59,7 @@ const histories = {
   words: inTurn(staleRead("תל-אביב, צפון", "מחיפה 10:00 לאילת")),
   users: inTurn([...staleRead("a", "b", "user:813"), ...staleRead("a", "b", "user:81")]),
   controls: inTurn(staleRead("a\u202eb", "c\u0085d", "k\u001b\n")),
+  keyless: inTurn(staleRead("", "a", "")),
   spaces: inTurn(staleRead("x y", "x   y")),
   keys: inTurn(["1", "2"].flatMap((n) => staleRead("a", "b", padded(n)))),
   names: staleRead(1, 2).flatMap(({ op, output, value }, n) =>
@@ -120,6 +121,9 @@ describe.skipIf(chromium === undefined)(
       const explanation = { ...key.explanation, core: [...histories.counter.keys()], isMinimal: false }
       const picture = historyPicture(history, counter, { keys: [{ ...key, explanation }] }, { title: "cut" })
       writeFileSync(join(cwd, "cut.html"), pictureAsPage(picture, ""))
+      const pairs = History.of(inTurn(staleRead("a", "b", ["user", 1])))
+      const ofPairs = historyPicture(pairs, kv, checkLinearizable(pairs, kv), { title: "pairs" })
+      writeFileSync(join(cwd, "pairs.html"), pictureAsPage(ofPairs, ""))
       const adapter = join(import.meta.dirname, "../../../../examples/adapters/typescript/main.ts")
       const command = ["--scenario", "stale-tail", "--", process.execPath, adapter, "--bug", "stale-tail"]
       expect(lockstep("drive", "--html", "drive.html", ...command)).toMatchObject({ status: 1 })
@@ -169,6 +173,11 @@ describe.skipIf(chromium === undefined)(
         const label = (await texts()).find((text) => text.includes("cas("))
         await page.locator("h1").evaluate((element, text) => element.textContent = text, label)
         expect(await page.locator("h1").evaluate(areInOrder, ["י", "כ"])).toBe(true)
+      })
+
+      test.for([["keyless", '""'], ["pairs", '"a"']])("names the stale value of %s", async ([name, value]) => {
+        await open(name)
+        expect(await page.locator("#reason").textContent()).toContain(`old value ${value}`)
       })
 
       test("escapes control characters as the terminal does", async () => {

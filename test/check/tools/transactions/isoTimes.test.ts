@@ -35,3 +35,14 @@ test.for(["numbers", "six digits", "no trailing zeros"])(
 test("a read overlaps a commit whose return has only milliseconds", () => {
   expect(verdictOn(forms["six digits"], 3100, [], forms.milliseconds)).toBe("ok")
 })
+
+test("a client may call in the millisecond of its last return, if only that return has microseconds", () => {
+  const [call, end] = [forms.milliseconds, forms["six digits"]]
+  const history = (read) => [
+    { client: 1, call: call(1000), operations: [["append", "x", 1]], return: end(2300) },
+    { client: 1, call: call(2400), operations: [["r", "x", read]], return: end(3100) },
+    { client: 1, call: call(5000), operations: [["r", "x", [1]]], return: end(6100) }
+  ]
+  expect([[1], []].map((read) => verifyTransactions(history(read), "strict-serializable").verdict))
+    .toEqual(["ok", "illegal"])
+})
