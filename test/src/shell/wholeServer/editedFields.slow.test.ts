@@ -35,12 +35,12 @@ test.for([
   await expectKeysAfterStart(cluster)
 })
 
-test("data whose name an earlier version has read from Latin-1 opens under the name that the manual gives", async () => {
+test("data whose name an earlier version has read from Latin-1 opens under the name that the changelog gives", async () => {
   const cluster = await runningCluster(one, { cluster: Buffer.from("Zürich", "latin1").toString() })
   await cluster.kill()
   expect(await cluster.refusalOf("s1", { fields: { cluster: "Zürich" } })).toContain('of cluster "Z\uFFFDrich", not of')
-  const manual = readFileSync(join(root, "docs/reference/configuration.md"), "utf8")
-  const [, field] = /write the stored name: `(.*?)`/.exec(manual)!
+  const changelog = readFileSync(join(root, "CHANGELOG.md"), "utf8")
+  const [, field] = /write that name into the file: `(.*?)`/.exec(changelog)!
   await expectKeysAfterStart(cluster.list(one, JSON.parse(`{${field}}`)))
 })
 
