@@ -31,6 +31,7 @@ import {
   tokenKey
 } from "../kv/Locks.ts"
 import type { Said } from "../kv/Map.ts"
+import type { SessionId } from "../kv/Sessions.ts"
 import { startTask } from "../wire/Tasks.ts"
 import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
@@ -92,6 +93,20 @@ export const newTicket: Effect.Effect<string> = Effect.map(Random.nextIntBetween
 /** Why a lock is refused whose `tokenKey` has a user's value. */
 export const noTokenText = (name: string): string => `${tokenKey(name)} has a value that is no token`
 
+/** The most numbers that one acquisition draws to catch up. */
+const maxExtraDraws = 256
+
+/**
+ * Draws the session id for the token after `greatest`. A client of 0.10.0 counts tokens without drawing, and a flush would
+ * let later draws repeat them. So a counter that is behind `greatest` is advanced by more draws.
+ */
+export const drawAfter = <E>(greatest: string | null, draw: Effect.Effect<SessionId, E>): Effect.Effect<SessionId, E> =>
+  Effect.flatMap(draw, (session) => {
+    const lag = isForeign(greatest, session) ? 0 : tokenFor(drawnFrom(session), greatest) - drawnFrom(session)
+    const more = Effect.replicateEffect(draw, Math.min(lag, maxExtraDraws), { concurrency: "unbounded" })
+    return Effect.map(more, (sessions) => Math.max(session, ...sessions))
+  })
+
 /** A token, and the time until which the lock is certain to be held with it. */
 interface Acquired {
   readonly token: number
@@ -122,7 +137,7 @@ export const lockWithExtraTtl = Effect.fnUntraced(function*(
 
   /** Draws a token, and acquires the lock with it. A caller that is interrupted meanwhile releases the lock if possible. */
   const take = Effect.fnUntraced(function*(held: string | null, greatest: string | null) {
-    const session = yield* clerk.draw(epochKey(name))
+    const session = yield* drawAfter(greatest, clerk.draw(epochKey(name)))
     if (isForeign(greatest, session)) return yield* unavailable(noTokenText(name))
     const [token, fence] = [tokenFor(drawnFrom(session), greatest), fenceKey(name, ephemeral, greatest)]
     const acquired: Acquired = { token, fence, until: now(clock) + lease }

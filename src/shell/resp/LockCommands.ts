@@ -1,8 +1,10 @@
 /** Commands for a lock with a fencing token, for clients in any language. src/kv/Locks.ts has the locking rules. */
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import { notDone } from "../../client/Gateway.ts"
 import type { Refusal } from "../../client/Gateway.ts"
-import { newTicket, noTokenText } from "../../client/Lock.ts"
+import { drawAfter, newTicket, noTokenText } from "../../client/Lock.ts"
 import { drawnFrom, epochFrom, epochKey, isCurrent, isForeign } from "../../kv/Epochs.ts"
 import { exceeded, limitsFor } from "../../kv/Limits.ts"
 import {
@@ -42,27 +44,29 @@ const asUnknown = ({ message, reason = message }: Refusal): Refusal => ({
   reason
 })
 
-/**
- * Renews or acquires the lock; `undefined` if another client has changed it meanwhile. A ticket has an owner too, so a
- * retry finishes an acquisition that has broken off. `left` gives the milliseconds until the command's deadline.
- */
-const attempt = Effect.fnUntraced(function*(
+/** The reply of an attempt; `undefined` if another client has changed the lock meanwhile. */
+type Attempt = Effect.Effect<RespValue | undefined, Refusal>
+
+/** The milliseconds until the command's deadline. */
+type TimeLeft = () => number
+
+/** The share of the remaining time that a draw may take. The rest is for the release of a ticket. */
+const shareOfDraw = 3 / 4
+
+const noToken = (name: string): RespValue => error(`ERR ${noTokenText(name)}`)
+
+/** Draws a token for a lock that is free, or that has the owner's value `held`. */
+const acquire = Effect.fnUntraced(function*(
   { gateway }: Surroundings,
   { ephemeral, name, owner, ttlMs }: LockRequest,
-  left: () => number
+  held: string | null,
+  greatest: string | null,
+  left: TimeLeft
 ): Effect.fn.Return<RespValue | undefined, Refusal> {
-  const noToken = error(`ERR ${noTokenText(name)}`)
-  const [held = null, greatest = null, record] = yield* gateway.read([name, tokenKey(name), ownerKey(name)], left())
-  if (!isToken(greatest)) return noToken
-  if (held !== null && record !== ownerRecord(owner, held)) return nil
-  if (held !== null && isValid(name, held, ephemeral, greatest)) {
-    const [epoch = null] = yield* gateway.read([epochKey(name)], left())
-    if (isCurrent(Number(held), epochFrom(epoch)))
-      return (yield* gateway.execute(Keep(name, owner, held, ttlMs), left())) ? integer(Number(held)) : undefined
-  }
+  const draw = Effect.suspend(() => gateway.draw(epochKey(name), shareOfDraw * left()))
   const take = Effect.fnUntraced(function*(value: string | null) {
-    const session = yield* gateway.draw(epochKey(name), left())
-    if (isForeign(greatest, session)) return noToken
+    const session = yield* drawAfter(greatest, draw)
+    if (isForeign(greatest, session)) return noToken(name)
     const token = tokenFor(drawnFrom(session), greatest)
     const swap = Take(name, value, greatest, token, fenceKey(name, ephemeral, greatest), ttlMs)
     return (yield* gateway.execute(Owned(name, owner, token, swap), left())) ? integer(token) : undefined
@@ -79,6 +83,49 @@ const attempt = Effect.fnUntraced(function*(
         onFailure: () => Effect.fail(asUnknown(refusal))
       })
   )
+})
+
+/**
+ * Acquisitions of one free lock would only conflict, so a server runs one at a time. The other owners wait for it, and
+ * get null if it succeeds.
+ */
+const oneAtATime = (
+  { acquisitions }: Surroundings,
+  { name, owner }: LockRequest,
+  left: TimeLeft,
+  acquisition: Attempt
+): Attempt =>
+  Effect.uninterruptibleMask((restore) => {
+    const running = acquisitions.get(name)
+    if (running !== undefined) {
+      const reply = Effect.map(Deferred.await(running), (winner) => (winner ?? owner) === owner ? undefined : nil)
+      return restore(Effect.timeoutOrElse(reply, { duration: left(), orElse: () => Effect.undefined }))
+    }
+    const winner = Deferred.makeUnsafe<string | undefined>()
+    acquisitions.set(name, winner)
+    return Effect.onExit(restore(acquisition), (exit) => {
+      acquisitions.delete(name)
+      return Deferred.succeed(winner, Exit.isSuccess(exit) && exit.value?.type === "integer" ? owner : undefined)
+    })
+  })
+
+/** Renews or acquires the lock. A ticket has an owner too, so a retry finishes an acquisition that has broken off. */
+const attempt = Effect.fnUntraced(function*(
+  server: Surroundings,
+  request: LockRequest,
+  left: TimeLeft
+): Effect.fn.Return<RespValue | undefined, Refusal> {
+  const [{ gateway }, { ephemeral, name, owner, ttlMs }] = [server, request]
+  const [held = null, greatest = null, record] = yield* gateway.read([name, tokenKey(name), ownerKey(name)], left())
+  if (!isToken(greatest)) return noToken(name)
+  if (held === null) return yield* oneAtATime(server, request, left, acquire(server, request, null, greatest, left))
+  if (record !== ownerRecord(owner, held)) return nil
+  if (isValid(name, held, ephemeral, greatest)) {
+    const [epoch = null] = yield* gateway.read([epochKey(name)], left())
+    if (isCurrent(Number(held), epochFrom(epoch)))
+      return (yield* gateway.execute(Keep(name, owner, held, ttlMs), left())) ? integer(Number(held)) : undefined
+  }
+  return yield* acquire(server, request, held, greatest, left)
 })
 
 const lock = Effect.fnUntraced(

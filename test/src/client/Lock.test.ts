@@ -172,6 +172,20 @@ describe("a lock", () => {
     )
   })
 
+  test.each([[200, true], [1e9, false]])("catches up with a token that is %i ahead, within a bound", (ahead, grows) => {
+    run(
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        yield* clerk.put("l:token", `${tokenBase + epoch + ahead}`)
+        const before = yield* Effect.scoped(lock(clerk, "l"))
+        expect(before.token).toBeGreaterThan(tokenBase + epoch + ahead)
+        yield* clerk.execute({ op: "clear" })
+        expect((yield* Effect.scoped(lock(clerk, "l"))).token > before.token).toBe(grows)
+      }),
+      newCluster()
+    )
+  })
+
   test("leaves no ticket if its draw fails", () => {
     expect(run(Effect.gen(function*() {
       const clerk = yield* makeClerk()

@@ -1,12 +1,12 @@
 // Goal: an ephemeral lock leaves no key, and its tokens grow into those of an ordinary lock. Method: a store in memory.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
-import { rejected } from "../../../../src/client/Gateway.ts"
+import { notDone, rejected } from "../../../../src/client/Gateway.ts"
 import { tokenBase } from "../../../../src/kv/Epochs.ts"
 import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import { tagOf } from "../../../../src/shards/shardOf.ts"
 import { runDialogue } from "./dialogue.ts"
-import { MemoryGateway, testServer } from "./fakes.ts"
+import { MemoryGateway, Terminal, testServer } from "./fakes.ts"
 
 const lock = (owner: string): string => `LOCKSTEP.LOCK l ${owner} 1000 ephemeral`
 const token = (count: number): string => `:${tokenBase + count}`
@@ -58,6 +58,50 @@ test.each([[false, "-OOM full", ":0"], [true, "-UNKNOWN outcome unknown: OOM ful
     return runDialogue([[lock("a"), reply], ["EXISTS l", exists]], testServer({ ...service, draw: () => refused }))
   }
 )
+
+test("a draw that times out leaves time to release the ticket", () => {
+  let now = 0
+  const { service } = new MemoryGateway()
+  const gateway = {
+    ...service,
+    draw: (_, timeoutMs) => Effect.andThen(Effect.sync(() => now += timeoutMs), Effect.fail(notDone("no leader"))),
+    execute: (operation, timeoutMs) => timeoutMs < 50 ? Effect.fail(notDone("too late")) : service.execute(operation)
+  }
+  return runDialogue(
+    [[lock("a"), "-BUSY not done: no leader"], ["EXISTS l", ":0"]],
+    testServer(gateway, undefined, undefined, () => now)
+  )
+})
+
+/** Each owner asks for the free lock at once. Every request to the store takes a moment, and `refusals` draws fail. */
+const contend = async (owners, refusals = 0) => {
+  const { service } = new MemoryGateway(() => Effect.yieldNow)
+  const refused = Effect.fail(rejected("OOM full"))
+  let draws = 0
+  const server = testServer({
+    ...service,
+    draw: (key) => ++draws <= refusals ? Effect.andThen(service.draw(key), refused) : service.draw(key)
+  })
+  await runDialogue([["SET l:token 5", "+OK"]], server)
+  const replies = await Promise.all(owners.map((owner) => new Terminal(server).hear(`${lock(owner)}\r\n`, 200)))
+  return { draws, replies: replies.map((reply) => reply.trim()) }
+}
+
+test("of the owners that find a lock free at one server, only one draws a token", async () => {
+  expect(await contend(["a", "b", "a", "c"])).toEqual({ draws: 1, replies: [token(1), "$-1", token(1), "$-1"] })
+})
+
+test("no owner gets null for an acquisition that has failed", async () => {
+  expect(await contend(["a", "b", "c"], 1)).toEqual({ draws: 2, replies: ["-OOM full", token(2), "$-1"] })
+})
+
+test("tokens grow across a flush, after a client of 0.10.0 has counted ahead of the draws", () =>
+  runDialogue([
+    [`SET l:token ${tokenBase + 30}`, "+OK"],
+    ["LOCKSTEP.LOCK l a 1000", token(31)],
+    ["FLUSHDB", "+OK"],
+    ["LOCKSTEP.LOCK l b 1000", token(32)]
+  ]))
 
 test("an owner finishes an acquisition that has left its ticket", () =>
   runDialogue([

@@ -170,6 +170,7 @@ export const testServer = (
   intake: new Intake(new ByteBudget(2 ** 28)),
   turns: new OptimisticCommands({ gateway, now, commandTimeout: 1000 }),
   scripts: new Map(),
+  acquisitions: new Map(),
   clients: () => [testClient()],
   maxClients: 10,
   now,

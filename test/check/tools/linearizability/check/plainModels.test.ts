@@ -19,10 +19,13 @@ const call = (op, value, time, output = null, key = "k") => ({
 })
 
 test("a step may throw in the initial state, for a call that comes first only in the list", () => {
-  const bank = sequential({}, {
-    open: (s, id) => [{ ...s, [id]: { n: 0 } }, null],
-    deposit: (s, id) => [{ ...s, [id]: { n: s[id].n + 1 } }, s[id].n + 1]
-  })
+  const bank = sequential(
+    {},
+    {
+      open: (s, id) => [{ ...s, [id]: { n: 0 } }, null],
+      deposit: (s, id) => [{ ...s, [id]: { n: s[id].n + 1 } }, s[id].n + 1]
+    }
+  )
   const history = [
     ...Array.from({ length: 120 }, (_, n) => call("deposit", "a", 10 + 10 * n, n + 1)),
     { ...call("deposit", "a", 9000), return: null },
