@@ -6,6 +6,7 @@ import { seed } from "./seed.ts"
 const allowedSkips: ReadonlyArray<readonly [pattern: RegExp, reason: string]> = [
   [/\/Clients\.slow\.test\.ts > (?!ioredis)(.* > works as it comes$|locks > )/, "CI installs no other Redis clients"],
   [/\/currentTlc\.slow\.test\.ts > A current TLC /, "CI has only the pinned TLC"],
+  [/\/plusCal\.slow\.test\.ts > the pinned jar > .* in Unicode$/, "the pinned TLC reads no Unicode operators"],
   [/\/publicHistories\.slow\.test\.ts > /, "these histories are not in the repository"],
   [/\/explainRules\.slow\.test\.ts > .* for each unsafe mutant of the zoo$/, "only LOCKSTEP_SWEEP=1 asks for it"],
   [/\/cluster\.slow\.test\.ts > a sync of a file is a flush/, "a container's file system has no flush counter"]
