@@ -79,7 +79,7 @@ describe("lockstep verify, at once", () => {
     const args = [main(), "verify", join(folder, "h.jsonl"), "--model", join(folder, "mine.ts"), "--timeout", "100"]
     for (const [heap, memory] of [["4000", "50"], ["200", "20000"]] as const) {
       const { status, stdout } = spawnSync(process.execPath, [`--max-old-space-size=${heap}`, ...args, "--memory", memory], { encoding: "utf8" })
-      expect([status, stdout.includes("key x is undecided: memory")]).toEqual([3, true])
+      expect([status, stdout.includes("key x is undecided: the search reached its memory limit")]).toEqual([3, true])
     }
   })
 })
