@@ -253,7 +253,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "two restores of one backup have the same epoch",
     profile: "restore",
     properties: ["NeverAgain"],
-    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "9e14")]
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "4e14")]
   },
   "no-first-epoch": {
     title: "session ids start again in a rebuilt cluster",
