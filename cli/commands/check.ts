@@ -17,7 +17,7 @@ const toggle = (name: string, description: string): Flag.Flag<boolean> =>
 const parameters = {
   names: Argument.String("name").pipe(
     Argument.withDescription(
-      "groups of checks (layers) or single checks (rows) to run, such as labs or election (default: quick, about three minutes)"
+      "groups of checks (layers) or single checks (rows) to run, such as labs or election (default: quick, three to five minutes)"
     ),
     Argument.variadic()
   ),
