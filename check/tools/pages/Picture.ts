@@ -59,6 +59,8 @@ export interface Operations {
   readonly reads: ReadonlyArray<number>
   /** The line in the file, from 1; 0: none. */
   readonly lines: ReadonlyArray<number>
+  /** The `note` of each operation that has one, as JSON. */
+  readonly notes?: Readonly<Record<number, string>>
 }
 
 export type Sheet = ObjectSheet | StorySheet | CourseSheet | CircleSheet

@@ -1,12 +1,12 @@
 /** Why an object is not linearizable, for a terminal: a timeline of the core, and where the longest order ends. */
-import { labelsOf, withLabels } from "../history/reportLabels.ts"
+import { labelled, labelsOf, withLabels } from "../history/reportLabels.ts"
 import { describeState } from "../history/describe.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Explanation } from "../history/Result.ts"
 import { columnsOf } from "../../pages/Columns.ts"
 import { amount, printable, wrap } from "../../pages/text.ts"
-import { operationWords, outcomeOf } from "./Words.ts"
+import { noteOf, operationWords, outcomeOf } from "./Words.ts"
 
 export interface TimelineOptions {
   /** Characters of a line, at least 40. */
@@ -21,6 +21,9 @@ const mostRows = 24
 const fewRows = 6
 /** Operations of the context among them. */
 const mostContext = 3
+
+/** Characters of the longest note that is shown whole. */
+const noteLength = 200
 
 /** A line break within several spaces would hide how many a value has. */
 const LONE_SPACE = /(?<! ) (?! )/
@@ -72,7 +75,10 @@ const timelineText = (
       "  "
     ),
     "",
-    ...rows.map((row, n) => `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`),
+    ...rows.flatMap((row, n) => [
+      `  ${core.has(row) ? "=" : "-"} ${String(n + 1).padStart(numberWidth)} ${words.byClient(row)} @ ${timesOf(history, row)}`,
+      ...noteLines(history, row, " ".repeat(numberWidth + 5))
+    ]),
     "",
     ...(explanation.isMinimal ? [] : words.paragraph(`The search for a smaller core reached ${explanation.isOutOfTime === true ? "the time" : "its"} limit.`, "")),
     ...words.paragraph(closing(explanation, words.byClient(explanation.blocked), describeState(model, model.init, history.clientNames)), "")
@@ -100,6 +106,11 @@ interface Words {
 }
 
 const clientWords = (history: History, client: number): string => printable(`client ${history.clientName(client)}`)
+
+const noteLines = (history: History, row: number, indent: string): ReadonlyArray<string> => {
+  const note = noteOf(history, row)
+  return note === undefined ? [] : [`${indent}note: ${labelled(JSON.stringify(note), noteLength)}`]
+}
 
 const isOpen = (history: History, row: number) => ["unknown", "applied"].includes(outcomeOf(history, row))
 

@@ -51,6 +51,7 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
       ["call", exact(operations.calls[item]!)],
       ["return", outcome === RETURNED ? exact(operations.returns[item]!) : outcomeWords[outcome]!],
       ...(operations.lines[item] === 0 ? [] : [["line", String(operations.lines[item]!)] as const]),
+      ...(operations.notes?.[item] === undefined ? [] : [["note", operations.notes[item]] as const]),
       ...(marks.has(item) ? [["part", words[marks.get(item)!]] as const] : []),
       ...(places.length === 0 ? [] : [["place", places.slice(0, 3).join(", ")] as const])
     ]

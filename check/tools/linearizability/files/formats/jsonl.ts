@@ -10,10 +10,12 @@ import type { FormatReader, Reading } from "./Format.ts"
 import { Omissions } from "./Omissions.ts"
 import type { StrictLines } from "./strict.ts"
 import { endOfEscape, numberOfEscaped } from "./escapes.ts"
-import { Times } from "./exact.ts"
+import { exactInteger, Times } from "./exact.ts"
 
 const ZERO = 0x30
 const MINUS = 0x2d
+const PLUS = 0x2b
+const POINT = 0x2e
 const COMMA = 0x2c
 const OPEN_BRACE = 0x7b
 const CLOSE_BRACE = 0x7d
@@ -21,8 +23,8 @@ const OPEN_BRACKET = 0x5b
 const CLOSE_BRACKET = 0x5d
 const CARRIAGE_RETURN = 0x0d
 
-const fields = ["client", "op", "key", "value", "call", "return", "output", "applied", "stale"] as const
-const [CLIENT, OP, KEY, VALUE, CALL, RETURN, OUTPUT, APPLIES, STALE] = [0, 1, 2, 3, 4, 5, 6, 7, 8] as const
+const fields = ["client", "op", "key", "value", "call", "return", "output", "applied", "stale", "final", "firstClient", "note"] as const
+const [CLIENT, OP, KEY, VALUE, CALL, RETURN, OUTPUT, APPLIES, STALE, FINAL, FIRST_CLIENT, NOTE] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11] as const
 const quoted = fields.map((name) => Buffer.from(`"${name}"`))
 const lengths = Int32Array.from(quoted, (name) => name.length)
 const firstWords = Int32Array.from(quoted, (name) => name.readInt32LE(0))
@@ -47,12 +49,14 @@ export class JsonlReader implements FormatReader {
   readonly #omissions = new Omissions()
   readonly #opNumbers: Names
   readonly #keyNumbers: Names
+  readonly #clientNumbers: Names
   #strict: StrictLines | undefined
 
   constructor(reading: Reading) {
     this.#reading = reading
-    this.#opNumbers = new Names((name) => this.#writer.op(name))
+    this.#opNumbers = new Names((name) => this.#writer.op(String(name)))
     this.#keyNumbers = new Names((name) => this.#writer.key(name))
+    this.#clientNumbers = new Names((name) => this.#writer.client(name))
   }
 
   get operations(): number {
@@ -95,7 +99,8 @@ export class JsonlReader implements FormatReader {
   #operation(bytes: Uint8Array, at: number): number {
     if (this.#strict?.isBundle === true) return UNUSUAL
     let seen = 0
-    let client = 0
+    let clientAt = 0
+    let clientEnd = 0
     let opAt = 0
     let opEnd = 0
     let keyAt = 0
@@ -106,8 +111,11 @@ export class JsonlReader implements FormatReader {
     let callEnd = 0
     let returnAt = 0
     let returnEnd = 0
+    let noteAt = 0
+    let noteEnd = 0
     let applied = NULL
     let isStale = false
+    let isFinal = false
     let i = afterSpace(bytes, at)
     if (bytes[i++] !== OPEN_BRACE) return UNUSUAL
     for (;;) {
@@ -122,18 +130,18 @@ export class JsonlReader implements FormatReader {
       let end: number
       switch (field) {
         case CLIENT:
-          end = endOfInteger(bytes, i)
-          // More digits may not fit.
-          if (end === UNUSUAL || end - i > 9) return UNUSUAL
-          client = smallInteger(bytes, i, end)
+          end = endOfName(bytes, i)
+          clientAt = i
+          clientEnd = end
           break
         case OP:
           end = endOfString(bytes, i)
+          if (end === i + 2) return UNUSUAL
           opAt = i
           opEnd = end
           break
         case KEY:
-          end = endOfString(bytes, i)
+          end = endOfName(bytes, i)
           keyAt = i
           keyEnd = end
           break
@@ -157,15 +165,21 @@ export class JsonlReader implements FormatReader {
           returnAt = i
           returnEnd = end
           break
-        case STALE:
-          isStale = startsWith(bytes, i, TRUE)
-          if (!isStale && !startsWith(bytes, i, FALSE)) return UNUSUAL
-          end = i + (isStale ? TRUE : FALSE).length
+        case NOTE:
+          end = endOfAny(bytes, i, 0)
+          noteAt = i
+          noteEnd = end
           break
-        default:
-          applied = startsWith(bytes, i, TRUE) ? TRUE : FALSE
-          if (!startsWith(bytes, i, applied)) return UNUSUAL
-          end = i + applied.length
+        case FIRST_CLIENT:
+          end = startsWith(bytes, i, NULL) ? i + NULL.length : UNUSUAL
+          break
+        default: {
+          const flag = bytes[i] === TRUE[0] ? TRUE : bytes[i] === FALSE[0] ? FALSE : NULL
+          end = startsWith(bytes, i, flag) ? i + flag.length : UNUSUAL
+          if (field === APPLIES) applied = flag
+          else if (field === STALE) isStale = flag === TRUE
+          else isFinal = flag === TRUE
+        }
       }
       if (end === UNUSUAL) return UNUSUAL
       i = afterSpace(bytes, end)
@@ -179,21 +193,31 @@ export class JsonlReader implements FormatReader {
     i = afterSpace(bytes, i)
     if (bytes[i] === CARRIAGE_RETURN) i++
     if (bytes[i] !== LINE_FEED) return UNUSUAL
+    const hasClient = isSet(bytes, clientAt)
+    if (hasClient && bytes[clientAt] === QUOTE && clientEnd === clientAt + 2) return UNUSUAL
     const call = this.#time(bytes, callAt, callEnd)
     const known = hasReturn && bytes[returnAt] !== NULL[0] ? this.#time(bytes, returnAt, returnEnd) : undefined
     if (Number.isNaN(call) || (known !== undefined && !(known >= call))) return UNUSUAL
     // Names are only taken from here on, so that a line that is left to strict.ts leaves none behind.
     const op = this.#opNumbers.of(bytes, opAt, opEnd)
-    const hasKey = (seen & (1 << KEY)) !== 0
+    const client = hasClient ? this.#client(bytes, clientAt, clientEnd) : 0
+    const hasKey = isSet(bytes, keyAt)
     const key = !hasKey ? this.#writer.key("") : this.#keyNumbers.of(bytes, keyAt, keyEnd)
     const returned = applied === FALSE ? FAILED : known ?? (applied === TRUE ? APPLIED : UNKNOWN)
     const row = this.#writer.addRow(client, op, key, value, call, returned, output, this.line)
     if (isStale) this.#writer.markStale(row)
-    if ((seen & (1 << CLIENT)) === 0) this.#omissions.add("client", row)
+    if (isFinal) this.#writer.markFinal(row)
+    if (isSet(bytes, noteAt)) this.#writer.notes.add(row, bytes, noteAt, noteEnd)
+    if (!hasClient) this.#omissions.add("client", row)
     if (!hasKey) this.#omissions.add("key", row)
     if ((seen & (1 << VALUE)) === 0) this.#omissions.add("value", row)
     if ((seen & (1 << OUTPUT)) === 0) this.#omissions.add("output", row)
     return i + 1
+  }
+
+  #client(bytes: Uint8Array, start: number, end: number): number {
+    const isSmall = bytes[start] !== QUOTE && end - start <= 9
+    return isSmall ? smallInteger(bytes, start, end) : this.#clientNumbers.of(bytes, start, end)
   }
 
   /** The number of a value; null, the most frequent one, is 0. */
@@ -208,21 +232,24 @@ export class JsonlReader implements FormatReader {
   }
 }
 
-/** Names, by the bytes of the JSON string that each is. */
+/** Names, by the bytes of the JSON string or integer that each is. */
 class Names {
   readonly #texts = new Texts()
   readonly #numbers: Array<number | undefined> = []
-  readonly #numberOf: (name: string) => number
+  readonly #numberOf: (name: string | number) => number
 
-  constructor(numberOf: (name: string) => number) {
+  constructor(numberOf: (name: string | number) => number) {
     this.#numberOf = numberOf
   }
 
   of(bytes: Uint8Array, start: number, end: number): number {
     const id = this.#texts.ofBytes(bytes, start, end)
-    return (this.#numbers[id] ??= this.#numberOf(this.#texts.json(id) as string))
+    return (this.#numbers[id] ??= this.#numberOf(bytes[start] === QUOTE ? this.#texts.json(id) as string : exactInteger(this.#texts.text(id))))
   }
 }
+
+/** Whether a field has a value other than null. `at` is 0 for a field that the line lacks. */
+const isSet = (bytes: Uint8Array, at: number): boolean => at !== 0 && bytes[at] !== NULL[0]
 
 const afterSpace = (bytes: Uint8Array, at: number): number => {
   if (bytes[at]! > SPACE) return at
@@ -251,15 +278,21 @@ const fieldAt = (bytes: Uint8Array, at: number): number => {
     case 0x73: // s
       field = STALE
       break
+    case 0x6e: // n
+      field = NOTE
+      break
+    case 0x66: // f
+      field = bytes[at + 3] === 0x6e ? FINAL : FIRST_CLIENT
+      break
     default:
       field = APPLIES
   }
-  // The first and the last four bytes cover every quoted name but "applied".
+  // The first and the last four bytes cover a quoted name of up to eight bytes.
   const end = at + lengths[field]!
   if (end > bytes.length) return UNUSUAL
   const view = viewOf(bytes)
   const isName = view.getInt32(at, true) === firstWords[field] && view.getInt32(end - 4, true) === lastWords[field]
-  return isName && (field !== APPLIES || startsWith(bytes, at, quoted[field]!)) ? field : UNUSUAL
+  return isName && (end - at <= 8 || startsWith(bytes, at, quoted[field]!)) ? field : UNUSUAL
 }
 
 // The rest finds the end of what begins at `at`: UNUSUAL unless it is written as `canonical` would, but for
@@ -324,6 +357,10 @@ const endOfScalar = (bytes: Uint8Array, at: number): number => {
   }
 }
 
+/** A string, an integer of any size, or null. */
+const endOfName = (bytes: Uint8Array, at: number): number =>
+  bytes[at] === QUOTE || bytes[at] === NULL[0] ? endOfScalar(bytes, at) : endOfInteger(bytes, at)
+
 /** A scalar, or an array of scalars with at most one space after each comma. */
 const endOfValue = (bytes: Uint8Array, at: number): number => {
   isCanonical = true
@@ -339,4 +376,48 @@ const endOfValue = (bytes: Uint8Array, at: number): number => {
       i++
     }
   }
+}
+
+/** A note that is nested more deeply is for strict.ts. */
+const DEEPEST = 64
+
+/** Any JSON, however it is written. */
+const endOfAny = (bytes: Uint8Array, at: number, depth: number): number => {
+  const first = bytes[at]!
+  if (first === MINUS || isDigit(first)) return endOfNumber(bytes, at)
+  if (first !== OPEN_BRACE && first !== OPEN_BRACKET) return endOfScalar(bytes, at)
+  if (depth === DEEPEST) return UNUSUAL
+  const close = first === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET
+  let i = afterSpace(bytes, at + 1)
+  if (bytes[i] === close) return i + 1
+  for (;;) {
+    if (first === OPEN_BRACE) {
+      i = endOfString(bytes, i)
+      if (i === UNUSUAL) return UNUSUAL
+      i = afterSpace(bytes, i)
+      if (bytes[i] !== COLON) return UNUSUAL
+      i = afterSpace(bytes, i + 1)
+    }
+    i = endOfAny(bytes, i, depth + 1)
+    if (i === UNUSUAL) return UNUSUAL
+    i = afterSpace(bytes, i)
+    if (bytes[i] === close) return i + 1
+    if (bytes[i] !== COMMA) return UNUSUAL
+    i = afterSpace(bytes, i + 1)
+  }
+}
+
+const endOfNumber = (bytes: Uint8Array, at: number): number => {
+  const first = bytes[at] === MINUS ? at + 1 : at
+  let i = bytes[first] === ZERO ? first + 1 : endOfDigits(bytes, first)
+  if (i !== UNUSUAL && bytes[i] === POINT) i = endOfDigits(bytes, i + 1)
+  // e or E
+  if (i === UNUSUAL || (bytes[i]! | 0x20) !== 0x65) return i
+  return endOfDigits(bytes, bytes[i + 1] === PLUS || bytes[i + 1] === MINUS ? i + 2 : i + 1)
+}
+
+const endOfDigits = (bytes: Uint8Array, at: number): number => {
+  let i = at
+  while (isDigit(bytes[i]!)) i++
+  return i === at ? UNUSUAL : i
 }

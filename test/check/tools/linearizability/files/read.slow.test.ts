@@ -30,6 +30,8 @@ const jepsen = (...events: ReadonlyArray<string>) => events.map((event) => `INFO
 const porcupine = (process: number, type: string, op: string, key: string, value: string | null) =>
   `{:process ${process}, :type :${type}, :f :${op}, :key "${key}", :value ${value === null ? "nil" : `"${value}"`}}`
 
+const oneClock = "write all times on one clock, in one unit"
+
 describe("own JSONL", () => {
   test("has one operation per line; blank lines and CRLF do no harm", async () => {
     const [found] = await histories([line() + "\r", "", line({ op: "read", value: null, output: 1, call: 5, return: null })])
@@ -92,9 +94,9 @@ describe("own JSONL", () => {
     // A line with an escape goes another way, to the same numbers.
     const escaped = at(first + 5n, first + 6n).replace('"x"', String.raw`"\u0078"`)
     expect((await operations([at(first, first), escaped]))[1]).toEqual([0, "write", 1, 5, 6, null])
-    expect(await error([at(0n, 1n), at(first, first + 1n)])).toBe(`h.jsonl:2: the time ${first} is more than 2^53 away from the first call`)
-    expect(await error([at(first, first + 1n), at(0n, 1n)])).toBe("h.jsonl:2: the time 0 is more than 2^53 away from the first call")
-    expect(await error([at(first, first - 1n)])).toBe(`h.jsonl:1: write of client 0 returns at ${first - 1n}, before its call at ${first}`)
+    expect(await error([at(0n, 1n), at(first, first + 1n)])).toBe(`h.jsonl:2: the time ${first} is more than 2^53 away from the first call; ${oneClock}`)
+    expect(await error([at(first, first + 1n), at(0n, 1n)])).toBe(`h.jsonl:2: the time 0 is more than 2^53 away from the first call; ${oneClock}`)
+    expect(await error([at(first, first - 1n)])).toBe(`h.jsonl:1: write of client 0 returns at ${first - 1n}, before its call at ${first}; ${oneClock}`)
   })
 
   test("integers beyond 2^53 keep all of their digits", async () => {
@@ -112,13 +114,11 @@ describe("own JSONL", () => {
     expect(await second('[1, 2}')).toBe("h.jsonl:2:6: not JSON")
     expect(await second('[1,]')).toBe("h.jsonl:2:4: not JSON")
     expect(await second('{"a" 1}')).toBe("h.jsonl:2:6: not JSON")
-    expect(await second('{"client":0}')).toMatch(/^h.jsonl:2: not an operation: Missing key at \["op"\]/)
-    expect(await second(line({ extra: 1 }))).toMatch(/^h.jsonl:2: not an operation: .*excess property at \["extra"\]/)
-    expect(await second(line({ call: 1.5 }))).toBe(
-      'h.jsonl:2: not an operation: Expected an integer: times are counted in whole units, such as nanoseconds at ["call"]'
-    )
-    expect(await second(line({ client: 2 ** 31 }))).toMatch(/^h.jsonl:2: not an operation: .*between.* at \["client"\]/)
-    expect(await second(line({ call: 9, return: 3 }))).toBe("h.jsonl:2: write of client 0 returns at 3, before its call at 9")
+    expect(await second('{"client":0}')).toMatch(/^h.jsonl:2: not an operation: "op" is missing/)
+    expect(await second(line({ extra: 1 }))).toMatch(/^h.jsonl:2: not an operation: unknown field "extra"/)
+    expect(await second(line({ call: 1.5 }))).toMatch(/^h.jsonl:2: not an operation: "call" is 1.5; write an integer/)
+    expect(await second(line({ client: true }))).toBe('h.jsonl:2: not an operation: "client" is true; write a number or a name')
+    expect(await second(line({ call: 9, return: 3 }))).toBe(`h.jsonl:2: write of client 0 returns at 3, before its call at 9; ${oneClock}`)
     expect(await second(line({ op: "enq" }))).toBe("h.jsonl:1: no model has all of these operations: write, enq")
     expect(await second("[".repeat(100_000) + "]".repeat(100_000))).toMatch(/^h.jsonl:2: (nested too deeply|not an operation)/)
     expect(await second(line().replace('"value":1', `"value":${"[".repeat(100_000)}${"]".repeat(100_000)}`))).toBe("h.jsonl:2: nested too deeply")

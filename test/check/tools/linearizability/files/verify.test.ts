@@ -153,7 +153,7 @@ describe("verifyFiles", () => {
     mkdirSync(join(root, "empty"))
     expect(await failure(join(root, "empty"))).toMatch(/empty: a folder without histories$/)
     const malformed = write("malformed.txt", textOf({ op: "put", value: "a", call: 3, return: 1 }))
-    expect(await failure(malformed)).toBe(`${malformed}:1: put of client 0 returns at 1, before its call at 3`)
+    expect(await failure(malformed)).toContain(`${malformed}:1: put of client 0 returns at 1, before its call at 3`)
     expect(await failure(join(ok, "within"))).toMatch(/ok.jsonl.within: cannot be read: ENOTDIR/)
   })
 

@@ -4,6 +4,7 @@ import { expect, test } from "vitest"
 import type { FormatReader, Read, Reading } from "../../../../../../check/tools/linearizability/files/formats/Format.ts"
 import { JsonlReader } from "../../../../../../check/tools/linearizability/files/formats/jsonl.ts"
 import { jsonOperations } from "../../../../../../check/tools/linearizability/files/formats/jsonOperations.ts"
+import { noteOf } from "../../../../../../check/tools/linearizability/pictures/Words.ts"
 
 const fromBytes = (reading: Reading): FormatReader => new JsonlReader(reading)
 
@@ -16,7 +17,12 @@ const read = async (open: (reading: Reading) => FormatReader, text: string): Pro
   reader.end()
   const { history, ...rest } = found[0]!
   const { keyNames, length, texts, values } = history
-  const rows = Array.from({ length }, (_, row) => [history.operation(row), texts.text(values[row]!)])
+  const rows = Array.from({ length }, (_, row) => [
+    history.operation(row),
+    texts.text(values[row]!),
+    history.clientName(history.clients[row]!),
+    noteOf(history, row)
+  ])
   return { ...rest, keyNames, rows, hasHalves: texts.hasHalves }
 }
 
@@ -39,6 +45,22 @@ test("both readers agree on escapes in keys and values, and on spaces in arrays"
     await expectAgreement(strings.flatMap((text) => [write(text, text), write('"k"', `[${text}, null, " ", -1]`)]))
   }
 })
+
+const withField = (field: string): string => `${write('"k"', "1").slice(0, -1)}, ${field}}`
+
+test.each([
+  ...["7", "-7", "18446744073709551615", "null", '"7"', '"\\u00e9"'].flatMap((x) => [`"key": ${x}`, `"client": ${x}`]),
+  '"client": 140230145623744',
+  '"applied": null, "stale": null, "final": null, "firstClient": null, "note": null',
+  '"applied": false, "applied": null, "stale": true, "final": true',
+  '"note": "a \\"b\\""',
+  '"note": { "a" : [ 1.5e-3, -0.25, 1E+2, {}, [ ], true ], "b": {"id": 18446744073709551615} }'
+])("the byte reader takes %s", (field) => expectAgreement([withField(field), withField(field)]))
+
+test.each(["01", "1.", "1e", "-", ".5", "[1,]", "[1}", '{"a"}', '{"a":1,}', "{1:2}", "{", "[", "NaN", "tru", ""])(
+  "the general reader gets the invalid note %j",
+  async (text) => expect(await read(fromBytes, withField(`"note": ${text}`))).toBeUndefined()
+)
 
 test.each(['"\\x"', '"\\u00e"', '"\\u00eg"', '"\\U00e9"', '"\\"', '"\\\n"', "[1, ]", "[1 2]"])(
   "the general reader gets the invalid %j",
