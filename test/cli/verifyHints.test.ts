@@ -24,10 +24,10 @@ const verify = (operations: string, ...args: ReadonlyArray<string>): Promise<Ver
   return verifyHistories(flagsOf([file, ...args])!, new AbortController().signal)
 }
 
-const writtenLater = "read 0; write 3; read 3; write 0; read 0"
+const startsAtZero = "read 0; write 3; read 3"
 
 test.each([
-  [writtenLater, "--init 0"],
+  [startsAtZero, "--init 0"],
   ["read -1; write 3; read 3", "--init=-1"],
   ["read nil; write 3; cas [3 4]; read 3", "--fail no-effect"],
   ["write 3; cas [1 4]; read nil; read 3", "--nil anything"],
@@ -43,6 +43,10 @@ test.each([
 test.each([
   "read nil; write 1; cas [3 4]; write 2; read 1",
   "read 0; write 1; read 0",
+  "read 48; write 48",
+  "read 48; write 3; cas [1 48]",
+  "read [48]; add 48",
+  "txn [[:r 1 48]]; txn [[:w 1 48]]",
   "add 2; read 7",
   "enqueue 1; dequeue 2",
   "txn [[:r 1 0]]; txn [[:w 1 5]]; txn [[:r 1 0]]"
@@ -53,16 +57,16 @@ test.each([
 })
 
 test("a flag that was given is not advised with another value", async () => {
-  expect((await verify(writtenLater, "--init", "1")).text).not.toContain("--init")
+  expect((await verify(startsAtZero, "--init", "1")).text).not.toContain("--init")
 })
 
-test("standard input gets its hint, and the later write is named", () => {
-  const { stdout } = spawnSync("bin/lockstep", ["verify", "-"], { input: log(writtenLater), encoding: "utf8" })
-  expect(stdout).toMatch(/with --init 0 [^]*write\(0\) \(line 7\) began later/)
+test("standard input gets its hint", () => {
+  const { stdout } = spawnSync("bin/lockstep", ["verify", "-"], { input: log(startsAtZero), encoding: "utf8" })
+  expect(stdout).toContain("with --init 0 ")
 })
 
 test("trials get only the time that is left, and one that runs out gives no hint", async () => {
-  const report = { ...(await verify(writtenLater)).only!, seconds: 1000 }
+  const report = { ...(await verify(startsAtZero)).only!, seconds: 1000 }
   const source = { earlyReads: () => [0] } as unknown as TransactionsReader
   const trial = vi.fn<Trial>().mockResolvedValue({
     ...report,
@@ -83,7 +87,7 @@ test("a lost commit opens with its two transactions, and not with the longer cyc
 })
 
 test("a trial that throws gives no hint, and the next one is tried", async () => {
-  const report = (await verify(writtenLater)).only!
+  const report = (await verify(startsAtZero)).only!
   const source = { earlyReads: () => [0, 1] } as unknown as TransactionsReader
   const trial = vi.fn<Trial>().mockRejectedValueOnce(new Error("a bug")).mockResolvedValue({ ...report, verdict: "ok" })
   expect(await hintsFor(source, report, { timeoutMs: Infinity }, trial)).toEqual([expect.stringContaining("--init 1 ")])
