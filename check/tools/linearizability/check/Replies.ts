@@ -7,7 +7,11 @@ export class Replies {
   readonly #calls = new Map<string, number>()
   #hasValue = false
 
-  static of({ length, opNames, ops, outputs, returns }: History): Replies {
+  /** `isTelling` is false of a reply that may only repeat its call. */
+  static of(
+    { length, opNames, ops, outputs, returns }: History,
+    isTelling: (row: number) => boolean = () => true
+  ): Replies {
     const replies = new Replies()
     const [answered, columns] = [new Uint8Array(opNames.length), { returns }]
     for (let row = 0; row < length; row++) {
@@ -15,7 +19,7 @@ export class Replies {
       if (answered[op] === 1 && replies.#hasValue) continue
       if (isAnswered(columns, row)) {
         answered[op] = 1
-        replies.noteReply(opNames[op]!, outputs[row] !== 0)
+        replies.noteReply(opNames[op]!, outputs[row] !== 0 && isTelling(row))
       } else replies.noteNoReply(opNames[op]!)
     }
     return replies

@@ -3,20 +3,21 @@
 import { longer } from "./arrays.ts"
 import { NOT_WRITTEN, writeIntegerText } from "./integerText.ts"
 import { haveSameOrder } from "./keyOrder.ts"
+import { fromBigInt } from "./largeIntegers.ts"
 import { viewOf } from "./viewOf.ts"
 import { inSharedMemory } from "./sharing.ts"
 
 /** Any JSON value. */
 export type Json = string | number | boolean | null | ReadonlyArray<Json> | { readonly [key: string]: Json }
 
-/** Equal JSON values, and only those, have the same canonical text: fields are sorted by name. */
+const isPlainScalar = (value: unknown): boolean => typeof value !== "object" && typeof value !== "bigint"
+
+/** Equal JSON values, and only those, have the same canonical text: fields are sorted by name. A bigint counts as its integer. */
 export const canonical = (value: Json): string => {
   // Most values have no fields to sort.
-  if (value === null || typeof value !== "object" || (Array.isArray(value) && value.every((v) => typeof v !== "object"))) {
-    return JSON.stringify(value)
-  }
+  if (value === null || isPlainScalar(value) || (Array.isArray(value) && value.every(isPlainScalar))) return JSON.stringify(value)
   return JSON.stringify(value, (_, v) =>
-    v !== null && typeof v === "object" && !Array.isArray(v)
+    typeof v === "bigint" ? fromBigInt(v) : v !== null && typeof v === "object" && !Array.isArray(v)
       ? Object.fromEntries(Object.entries(v).sort(([a], [b]) => (a < b ? -1 : 1)))
       : v
   )

@@ -3,11 +3,14 @@
 export const isLargeInteger = (value: unknown): value is string =>
   typeof value === "string" && /^-?[1-9]\d{15,}$/.test(value) && !Number.isSafeInteger(Number(value))
 
+/** The integer as a history has it. */
+export const fromBigInt = (integer: bigint): number | string =>
+  Number.isSafeInteger(Number(integer)) ? Number(integer) : String(integer)
+
 /** The exact sum of integers: a number or, beyond 2^53, a string of digits. */
 export const exactSum = (a: number | string, b: number): number | string => {
   if (typeof a === "number" && Number.isSafeInteger(a + b)) return a + b
-  const sum = BigInt(a) + BigInt(b)
-  return Number.isSafeInteger(Number(sum)) ? Number(sum) : String(sum)
+  return fromBigInt(BigInt(a) + BigInt(b))
 }
 
 /** The first large integer in a value, at any depth. */

@@ -1,5 +1,5 @@
 // The states of a model, numbered from 0. Equal states, and only those, have the same number.
-import { hasToJson, isJson, isPlain, isSameState } from "../history/json.ts"
+import { hasToJson, isPlain, isSameState, isState } from "../history/json.ts"
 import type { Model } from "../history/Model.ts"
 import { HashIndex, mix, NO_ENTRY } from "./HashIndex.ts"
 
@@ -49,7 +49,7 @@ export class States<S> {
     const model = this.#model
     if (model.hash === undefined) return isSameState(a, b) && (model.equal === undefined || model.equal(a, b))
     if (model.equal !== undefined) return model.equal(a, b)
-    return isJson(a) && isJson(b) ? isSameState(a, b) : this.#refuse()
+    return isState(a) && isState(b) ? isSameState(a, b) : this.#refuse()
   }
 
   #hashOf(state: S): number {
@@ -66,6 +66,7 @@ export class States<S> {
     if (typeof value === "string") return this.#hashOfText(value)
     if (typeof value === "object") return value === null ? -1001 : this.#hashOfObject(value)
     if (typeof value === "boolean") return value ? -1002 : -1003
+    if (typeof value === "bigint") return this.#hashOfText(String(value))
     if (!Number.isFinite(value)) return this.#refuse()
     float[0] = value as number
     return mix(floatBits[0]!, floatBits[1]!)

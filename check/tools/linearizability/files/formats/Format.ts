@@ -1,5 +1,5 @@
 // What all formats have in common: each reads blocks of bytes, and hands on every history as soon as it is whole.
-import type { History } from "../../history/History.ts"
+import type { History, Operation } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { EventStore } from "./events.ts"
 import type { StepTable } from "./StepTable.ts"
@@ -14,6 +14,8 @@ export interface Read {
   readonly passedOver?: ReadonlyArray<string>
   /** What goes for values and outputs where the model doesn't know what the file has. */
   readonly usual?: { readonly values: Int32Array; readonly outputs: Int32Array }
+  /** For a custom model: the other outputs that a recorded reply matches. */
+  readonly otherOutputs?: ((x: Operation) => ReadonlyArray<Json>) | undefined
   /** Guesses about the file's meaning, in words. */
   readonly notes?: ReadonlyArray<string>
   /** The keys that are no strings, by their names. */
@@ -39,14 +41,25 @@ export type KeyPlace = (typeof keyPlaces)[number]
 export const nilMeanings = ["absent", "anything"] as const
 export type NilMeans = (typeof nilMeanings)[number]
 
+/** What a reader may know of a custom model. The name of an operation says nothing about what that model does with it. */
+export interface CustomModel {
+  /** Whether the model lists this operation. */
+  readonly lists: (op: string) => boolean
+  /** False if the model has this operation from a built-in model, whose conventions then apply. */
+  readonly defines: (op: string) => boolean
+  /** Whether the operation takes an argument. A handwritten `step` does not tell. */
+  readonly takesValue: (op: string) => boolean | undefined
+  readonly hasPartition: boolean
+}
+
 /** What a format means by its events, where formats differ or somebody has told. */
 export interface Meaning {
   readonly fail: FailMeans
   /** Found out unless told. */
   readonly keys?: KeyPlace | undefined
-  /** The name of the model, if somebody has given one; an own model has all names as they are. */
+  /** The name of the model, if somebody has given one. */
   readonly model?: string | undefined
-  readonly isOwnModel?: boolean
+  readonly custom?: CustomModel | undefined
   /** Plain operations are to be judged as transactions of one step. */
   readonly asTransactions?: boolean | undefined
 }

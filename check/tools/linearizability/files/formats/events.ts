@@ -98,7 +98,7 @@ export class Events implements Sink<Event> {
   }
 
   #pair(event: Event, clock: number, line: number): string | undefined {
-    const isTransactional = isTransaction(event)
+    const isTransactional = isTransaction(event) && !this.#isCustom(event)
     const { process = null } = event
     if (process === null && !isTransactional) {
       return "not an event: expected process, type, f and value, and there is no process"
@@ -141,6 +141,14 @@ export class Events implements Sink<Event> {
     const wrong = open.store.complete(open.row, type, event, clock)
     if (wrong === undefined) this.#open.set(client, open.drain)
     return wrong
+  }
+
+  /** A custom model gets a value that looks like a transaction. It gets `txn` only if it lists that. */
+  #isCustom({ f }: Event): boolean {
+    const { custom } = this.#meaning
+    if (custom === undefined || typeof f !== "string") return false
+    const op = this.#plain.nameOf(f)
+    return op === "txn" ? custom.lists(op) : custom.defines(op)
   }
 
   /** A completion without an invocation is a whole operation whose call is unknown. */

@@ -537,17 +537,17 @@ describe("a report names the likely cause of a violation or an error", () => {
       expect(await found(events, { key, init })).toMatch(/^unknown register no update/)
   })
 
-  test("a note says that a custom model receives enqueue as enq", async () => {
+  test("a custom model receives enqueue under that name, and a note names an operation that it never allows", async () => {
     const model = join(folder, "stack.mjs")
     const stack = (push: string) =>
-      `export default { name: "stack", init: [], step: (all, x) => x.op === "${push}" ? [...all, x.value] : x.op === "deq" && (x.return === null || x.output === (all.at(-1) ?? null)) ? all.slice(0, -1) : undefined }`
+      `export default { name: "stack", init: [], step: (all, x) => x.op === "${push}" ? [...all, x.value] : x.op === "dequeue" && (x.return === null || x.output === (all.at(-1) ?? null)) ? all.slice(0, -1) : undefined }`
     const events = edn("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke dequeue nil", "0 ok dequeue 1")
-    writeFileSync(model, stack("enqueue"))
+    writeFileSync(model, stack("enq"))
     expect(await found(events, { model })).toMatch(/^illegal stack/)
     expect((await verifyFiles([join(folder, "history")], { model })).histories[0]!.notes).toEqual([
-      "model stack allows enq in no state; what events call enqueue is enq for a model"
+      "model stack allows enqueue in no state"
     ])
-    writeFileSync(model.replace(".mjs", "2.mjs"), stack("enq"))
+    writeFileSync(model.replace(".mjs", "2.mjs"), stack("enqueue"))
     expect(await found(events, { model: model.replace(".mjs", "2.mjs") })).toBe("ok stack")
   })
 

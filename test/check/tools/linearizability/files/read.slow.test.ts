@@ -303,7 +303,7 @@ describe("Jepsen's histories in EDN", () => {
 
   test("independent keys are recognised by values that make no sense otherwise", async () => {
     const found = async (...events: ReadonlyArray<string>) => {
-      const { history } = (await histories(events, { model: { name: "any", init: 0, step: () => 0 } }))[0]!
+      const { history } = (await histories(events, { model: "cas" }))[0]!
       return history.operations().map((x) => [x.key, x.op, x.value, x.output])
     }
     const keyed = [
@@ -329,15 +329,15 @@ describe("Jepsen's histories in EDN", () => {
     )
   })
 
-  test("operations have our names, and other operations keep theirs", async () => {
+  test("a custom model gets the names of the file", async () => {
     const any = { model: { name: "any", init: 0, step: () => 0 } }
     const events = ["enqueue", "dequeue", "acquire", "add", "inc"].flatMap((f, process) => [
       event(process, "invoke", f, f === "dequeue" ? "nil" : "2"),
       event(process, "ok", f, "3")
     ])
     expect((await operations(events, any)).map(([, op, value, , , output]) => [op, value, output])).toEqual([
-      ["enq", 2, 3],
-      ["deq", null, 3],
+      ["enqueue", 2, 3],
+      ["dequeue", null, 3],
       ["acquire", 2, 3],
       ["add", 2, 3],
       ["inc", 2, 3]
