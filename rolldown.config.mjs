@@ -56,7 +56,7 @@ export const nodeUnseen = {
 const commands = {
   input: Object.fromEntries(
     [
-      "cli/lockstep", "cli/quickly", "cli/exploreFastPath",
+      "cli/lockstep", "cli/quickly", "cli/exploreFastPath", "cli/linearizability",
       "check/tools/linearizability/check/worker",
       "src/shell/storage/sqliteWorker", "check/suite/worker", "check/models/proof/solverWorker"
     ].map((name) => [name, `dist/${name}.js`])

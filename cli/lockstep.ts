@@ -132,13 +132,24 @@ const showNotes = (commandPath: ReadonlyArray<string>): Effect.Effect<void> => {
   return notes === undefined ? Effect.void : Console.log(`\nNOTES${notes.replaceAll(/\n(?=.)/g, "\n  ")}`)
 }
 
-/** Bad usage is one line on stderr, like any other bad input. */
+const hasJsonFlag = process.argv
+  .slice(0, process.argv.includes("--") ? process.argv.indexOf("--") : undefined)
+  .some((word) => /^--json(=(true|yes|y|on|1))?$/.test(word))
+
+/** Bad usage is one line on stderr, like any other bad input. `verify --json` also prints its document. */
+const showBadUsage = (command: string, errors: ReadonlyArray<{ readonly message: string }>): Effect.Effect<void> =>
+  Effect.gen(function*() {
+    const message = `${command}: ${errors.map((e) => usageError(e.message)).join("; ")} (see ${command} --help)`
+    yield* Console.error(message)
+    if (command !== "lockstep verify" || !hasJsonFlag) return
+    const { refusalAsJson } = yield* Effect.promise(() => import("./common/verifying.ts"))
+    yield* Console.log(refusalAsJson(message))
+  })
+
 const presenter = CliOutput.layerPresenter({
   present: (event) =>
     event._tag === "InvalidInvocation"
-      ? Console.error(
-        `${event.commandPath.join(" ")}: ${event.errors.map((e) => usageError(e.message)).join("; ")} (see ${event.commandPath.join(" ")} --help)`
-      )
+      ? showBadUsage(event.commandPath.join(" "), event.errors)
       : Effect.andThen(
         CliOutput.defaultPresenter.present(
           event._tag === "Help" ? { ...event, helpDoc: forStudents(event.commandPath, withPlainBooleans(event.helpDoc)) } : event

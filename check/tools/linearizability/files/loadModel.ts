@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url"
 import { HistoryError } from "../history/History.ts"
 import { misshapen } from "../history/Model.ts"
 import type { Model } from "../history/Model.ts"
+import { isOfOtherCopy, withoutBorrowed } from "../models/derivedModels.ts"
 
 /** Is it a path, and no plain name? */
 export const isPath = (name: string): boolean => /[/\\]|\.[cm]?[jt]s$/.test(name)
@@ -17,8 +18,15 @@ export const loadModel = async (nameOrPath: string): Promise<Model | string> => 
   const model = await loadExport(nameOrPath, "model", isModel, "name, init and step")
   const wrong = misshapen(model)
   if (wrong !== undefined) throw new HistoryError({ file: nameOrPath, reason: wrong })
-  return model
+  try {
+    // The readers use a model before the checker does: `--init` calls its `from`.
+    return isOfOtherCopy(model) ? withoutBorrowed(model) : model
+  } catch (error) {
+    throw new HistoryError({ file: nameOrPath, reason: messageOf(error) })
+  }
 }
+
+export const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
 /** What a module exports by default or by a name, if it is what is wanted; otherwise rejects with a `HistoryError`. */
 export const loadExport = async <A>(
@@ -32,9 +40,14 @@ export const loadExport = async <A>(
   try {
     module = await import(pathToFileURL(resolve(path)).href) as typeof module
   } catch (error) {
-    throw failure(`the ${name} cannot be loaded: ${error instanceof Error ? error.message : String(error)}`)
+    const isCommonJs = error instanceof SyntaxError && /outside a module|Unexpected token 'export'/.test(error.message)
+    const reason = isCommonJs
+      ? `Node reads the file as CommonJS: name the file .mts or .mjs, or set "type": "module" in package.json`
+      : messageOf(error)
+    throw failure(`the ${name} cannot be loaded: ${reason}`)
   }
-  const found = [module["default"], module[name]].find(isWanted)
+  // The default export of a CommonJS module has all its exports, of which Node names only some.
+  const found = [module["default"], module[name], Object(module["default"])[name]].find(isWanted)
   if (found === undefined) throw failure(`no ${name}: expected a default export, or one named ${name}, with ${parts}`)
   return found
 }

@@ -1,5 +1,6 @@
 // A model that counts the operations that each of two threads decides. Each thread waits until the other has begun.
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads"
+import { ownProcedures } from "../../../../../check/tools/linearizability/models/derivedModels.ts"
 import type { Model } from "../../../../../entries/linearizability.ts"
 
 const inherited = getEnvironmentData("steps") as Int32Array | undefined
@@ -19,3 +20,4 @@ export const model: Model<number> = {
     return { verdict: "ok", order: Int32Array.from(rows.keys()) }
   }
 }
+ownProcedures.add(model.procedure)

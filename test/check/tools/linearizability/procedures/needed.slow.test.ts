@@ -5,6 +5,7 @@ import { simulate } from "../../../../../check/runs/histories/objects/simulate.t
 import { checkLinearizable, History } from "../../../../../entries/linearizability.ts"
 import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 import type { Model, Operation } from "../../../../../entries/linearizability.ts"
+import { ownProcedures } from "../../../../../check/tools/linearizability/models/derivedModels.ts"
 import { kvCells } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { ownedLockCells } from "../../../../../check/tools/linearizability/models/lock.ts"
 import { registerCells } from "../../../../../check/tools/linearizability/models/register.ts"
@@ -39,6 +40,7 @@ afterEach(() => void vi.restoreAllMocks())
 const verdicts = (operations: Iterable<Operation>, model: Model, fallback: Fallback, ticks: number): string => {
   const history = History.of([...operations])
   vi.spyOn(performance, "now").mockImplementation(() => workDone() / 2 ** 15)
+  ownProcedures.add(fallback).add(model.procedure)
   return [model, { ...model, procedure: fallback }]
     .map((one) => checkLinearizable(history, one, { explanations: false, timeoutMs: ticks }).verdict).join(", ")
 }
