@@ -7,10 +7,10 @@ import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { makeMutant } from "../../check/zoo/mutants/Workshop.ts"
 import { breakagesOf } from "./chapters.ts"
-import { blocksOf, commandLines, folder, guides, root, runCommand } from "./Page.ts"
+import { blocksOf, commandLines, folder, guides, pages, root, runCommand } from "./Page.ts"
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
-const blocks = [...guides, "docs/check/histories.md"].flatMap(blocksOf)
+const blocks = pages.flatMap(blocksOf)
 
 test.for(guides.flatMap(breakagesOf))("$page: $command violates $violated", ({ command, edit, excerpt, violated }) => {
   using scratch = folder()
