@@ -78,3 +78,9 @@ test("the reference names each field of a report", () => {
   const fields = [report, report.refused[0], history, history.outcomes, history.bad[0]].flatMap(Object.keys)
   expect(fields.filter((field) => !section.includes(`\`${field}\``))).toEqual([])
 })
+
+test("what a model logs goes to stderr", () => {
+  writeFileSync(join(cwd, "logging.mjs"), moduleOf(`console.log("loaded") ?? register`))
+  const { stderr, stdout } = lockstep("verify --json right.jsonl --model ./logging.mjs")
+  expect([JSON.parse(stdout).verdict, stderr]).toEqual(["ok", "loaded\n"])
+})

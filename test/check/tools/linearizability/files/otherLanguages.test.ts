@@ -44,6 +44,7 @@ describe.each<[string, (operations: ReadonlyArray<object>) => string]>([
     { client: raw("18446744073709551615") },
     { client: null, key: null, applied: null, stale: null, final: null, firstClient: null, note: null },
     { client: "b", firstClient: "a" },
+    { note: { input: 1, process: 2 } },
     { note: { node: "n1", took: 0.25, call: raw("1800000000000000001") } }
   ])("%j is accepted", async (more) => {
     expect(await found([{ ...put, ...more }, { ...get, ...more }])).toBe("ok")
@@ -151,4 +152,8 @@ describe("reports", () => {
     expect(text).toMatch(/(?:client|process) ann/)
     expect(text).not.toMatch(/\d{10}/)
   })
+})
+
+test("a capitalised operation of a built-in model gets its remedy", async () => {
+  expect(await verdictOn(lines([{ ...put, op: "PUT" }]))).toContain("write built-in operations in lower case")
 })
