@@ -37,6 +37,7 @@ export class ValueLabels {
   readonly #taken: number
   /** The text behind each label that a comparison may be about. */
   readonly #comparable = new Map<string, string>()
+  #characters = 0
 
   constructor(taken: number = 0) {
     this.#taken = taken
@@ -47,10 +48,18 @@ export class ValueLabels {
     return this.#taken + this.#numbers.size
   }
 
+  /** The length of all numbered texts together. */
+  get characters(): number {
+    return this.#characters
+  }
+
   /** A text has the same number at every length. */
   of(given: string, length: number = wholeLength): string {
     const text = printable(given)
-    if (text.length > length && !this.#numbers.has(text)) this.#numbers.set(text, this.count + 1)
+    if (text.length > length && !this.#numbers.has(text)) {
+      this.#numbers.set(text, this.count + 1)
+      this.#characters += text.length
+    }
     const label = text.length > length ? numbered(this.#numbers.get(text)!, text, length) : text
     if (length >= wholeLength && text.length > aroundDifference) this.#comparable.set(label, text)
     return label

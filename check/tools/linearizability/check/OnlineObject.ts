@@ -139,10 +139,9 @@ export class OnlineObject {
   #close(i: number, entry: Entry, asOpen: Entry): Violation | undefined {
     this.#open.delete(entry)
     entry.moment = undefined
-    this.#search.restore(asOpen.moment!)
     let end: boolean | "time" | "memory"
     try {
-      end = this.#replay(entry.at, this.#events.length)
+      end = this.#replay(asOpen.moment!, entry.at)
     } catch (error) {
       // The model has thrown. The search lacks the events after that one, and would blame a correct operation later.
       if (this.#reopen(i, entry, asOpen) !== true) this.giveUp("time")
@@ -162,15 +161,22 @@ export class OnlineObject {
     return violation
   }
 
-  /** Takes the events from one place to another. Is there a configuration left? */
-  #replay(from: number, to: number): boolean | "time" | "memory" {
+  /** Goes back to the moment before event `from`, and takes all events from there. Is there a configuration left? */
+  #replay(moment: Moment, from: number): boolean | "time" | "memory" {
     const budget = this.#budget()
     // The call of a read asks the model about every possible state.
-    return limited(budget, () => this.#takeEvents(from, to, budget), (limit) => limit)
+    return this.#searchFrom(moment, () => limited(budget, () => this.#takeEvents(from, budget), (limit) => limit))
   }
 
-  #takeEvents(from: number, to: number, budget: Budget): boolean | "time" | "memory" {
-    for (let e = from; e < to; e++) {
+  #searchFrom<A>(moment: Moment, run: () => A): A {
+    return this.#machine.search(() => {
+      this.#search.restore(moment)
+      return run()
+    })
+  }
+
+  #takeEvents(from: number, budget: Budget): boolean | "time" | "memory" {
+    for (let e = from; e < this.#events.length; e++) {
       const event = this.#events[e]!
       if (event === NOTHING) continue
       if (event < 0) {
@@ -190,8 +196,7 @@ export class OnlineObject {
     if (entry.returned !== OPEN) this.#events.pop()
     this.#entries.set(i, { ...asOpen, bytes: entry.bytes, moment: undefined })
     this.#events[asOpen.at] = i
-    this.#search.restore(asOpen.moment!)
-    return this.#replay(asOpen.at, this.#events.length)
+    return this.#replay(asOpen.moment!, asOpen.at)
   }
 
   #explain(i: number, entry: Entry, asOpen: Entry): Violation {
@@ -202,7 +207,10 @@ export class OnlineObject {
     const place = (number: number) => places.get(number)!
     const operation = (number: number) => this.#entries.get(number)!.x
     const found = isThere
-      ? prefixesOf(this.#search, numbers, operation, { i, known }, this.#machine, this.#budget())
+      ? this.#searchFrom(
+        this.#search.save(),
+        () => prefixesOf(this.#search, numbers, operation, { i, known }, this.#machine, this.#budget())
+      )
       : undefined
     const words = `client ${known.client}'s ${describeOperation(this.#model, known)}`
     const before = known.applied === false ? this.#returned : this.#returned - 1
@@ -240,7 +248,7 @@ export class OnlineObject {
 
   /** Lets the history begin at a moment, the one before event `at`. */
   #begin(moment: Moment, at: number) {
-    this.#machine = new Machine(this.#model)
+    this.#machine = new Machine(this.#model, this.#machine)
     for (const entry of this.#entries.values()) entry.kind = -1
     const kindOf = (i: number): number => {
       const entry = this.#entries.get(i)!
@@ -253,7 +261,7 @@ export class OnlineObject {
       if (entry.at < 0 && entry.kind === -1) this.#drop(i, entry)
       else kindOf(i)
     }
-    const end = this.#replay(0, this.#events.length)
+    const end = this.#replay(this.#search.save(), 0)
     if (end !== true) this.giveUp(end === false ? "memory" : end)
   }
 

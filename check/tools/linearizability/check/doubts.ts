@@ -4,14 +4,18 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Verdict } from "../history/Result.ts"
 import { isOwn } from "../models/validateModel.ts"
+import { isWorkload } from "../workloads/Workload.ts"
 import * as empty from "./emptyChecks.ts"
 import { hiddenLoss } from "./lostElements.ts"
 import { modelAtFault } from "./modelAtFault.ts"
 import { newNumbers } from "./newNumbers.ts"
 import { Replies } from "./Replies.ts"
 
-/** A `function` is one of the library's three `check…` functions. A `checker` is an `OnlineChecker`. */
-const entrances = ["verify", "assertion", "function", "feed", "checker"] as const
+/**
+ * A `function` is one of the library's three `check…` functions. A `checker` is an `OnlineChecker`. A `bundle` is a corpus for
+ * checkers, with the verdicts of the definition. A `workload` judges its own evidence, however it is entered.
+ */
+const entrances = ["verify", "assertion", "function", "feed", "checker", "bundle", "workload"] as const
 
 /** A verdict, and what its entrance knows about it. */
 export interface Case {
@@ -60,36 +64,39 @@ const untested: Reason = (found) => found.untested?.()
 const [always, never] = [0, Infinity]
 /** A generator draws short empty histories by chance, and those must not fail the test of a correct service. */
 const from100 = 100
+/** The doubt always applies, but leaves the verdict as it is. */
+const noted = -1
 
 /** The first row that applies gives the reason. It has the fewest calls from which it applies at each of `entrances`. */
 // dprint-ignore
 const table = [
-  // doubt        verdicts                       reason         verify  assertion function feed     checker
-  ["model",       ["illegal"],                   modelAtFault, [always, always,   always,  always,  always]],
-  ["numbers",     ["illegal", "ok"],             newNumbers,   [always, always,   always,  always,  always]],
-  ["silence",     ["ok"],                        silence,      [never,  never,    always,  always,  always]],
-  ["no results",  ["illegal", "ok", "unknown"],  noResults,    [always, always,   from100, from100, never]],
-  ["no read",     ["ok"],                        noRead,       [always, always,   from100, from100, never]],
-  ["allows all",  ["ok"],                        allowsAll,    [always, always,   from100, from100, never]],
-  ["no update",   ["ok"],                        noUpdate,     [always, always,   from100, from100, never]],
-  ["only reads",  ["ok"],                        onlyReads,    [always, always,   never,   never,   never]],
-  ["hidden loss", ["ok"],                        loss,         [always, always,   always,  always,  never]],
-  ["ties",        ["ok"],                        ties,         [always, always,   always,  always,  always]],
-  ["untested",    ["ok"],                        untested,     [never,  always,   never,   never,   never]]
+  // doubt        verdicts                       reason         verify  assertion function feed     checker bundle  workload
+  ["model",       ["illegal"],                   modelAtFault, [always, always,   always,  always,  always, always, never]],
+  ["numbers",     ["illegal", "ok"],             newNumbers,   [always, always,   always,  always,  always, always, never]],
+  ["silence",     ["ok"],                        silence,      [never,  never,    always,  always,  always, never,  never]],
+  ["no results",  ["illegal", "ok", "unknown"],  noResults,    [always, always,   from100, from100, never,  always, always]],
+  ["no read",     ["ok"],                        noRead,       [always, always,   from100, from100, never,  noted,  never]],
+  ["allows all",  ["ok"],                        allowsAll,    [always, always,   from100, from100, never,  noted,  never]],
+  ["no update",   ["ok"],                        noUpdate,     [always, always,   from100, from100, never,  noted,  never]],
+  ["only reads",  ["ok"],                        onlyReads,    [always, always,   never,   never,   never,  noted,  never]],
+  ["hidden loss", ["ok"],                        loss,         [always, always,   always,  always,  never,  noted,  never]],
+  ["ties",        ["ok"],                        ties,         [always, always,   always,  always,  always, noted,  never]],
+  ["untested",    ["ok"],                        untested,     [never,  always,   never,   never,   never,  never,  never]]
 ] as const
 
 export interface Doubt {
   readonly name: (typeof table)[number][0]
   readonly reason: string
+  readonly isOnlyNote: boolean
 }
 
 export const doubtOn = (found: Case): Doubt | undefined => {
-  const column = entrances.indexOf(found.entrance)
+  const column = entrances.indexOf(isWorkload(found.model) ? "workload" : found.entrance)
   for (const [name, verdicts, reasonFor, fewestCalls] of table) {
     const applies = verdicts.some((verdict) => verdict === found.verdict)
       && found.history.length >= fewestCalls[column]!
     const reason = applies ? reasonFor(found) : undefined
-    if (reason !== undefined) return { name, reason }
+    if (reason !== undefined) return { name, reason, isOnlyNote: fewestCalls[column] === noted }
   }
   return undefined
 }

@@ -86,7 +86,7 @@ export const recentCore = (
   model: Model,
   attempt: () => Budget
 ): Core | undefined => {
-  const begins = model.begins?.bind(model)
+  const { begins } = model
   if (begins === undefined) return undefined
   const called = Array.from(part.rows.keys()).filter((i) => part.calls[i]! <= now)
   /** Decides with only some as they are, from the call of the first operation on that is not forgotten. */

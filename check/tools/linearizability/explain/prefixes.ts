@@ -75,7 +75,7 @@ export const prefixesOf = (
       return `possible, and ${effect}; but ${words} still has no place then`
     }
     // A read that nobody has answered yet could always come, and says nothing.
-    const saysNothing = (i: number): boolean => i !== blocked.i && machine.reads(machine.kind(operation(i)))
+    const saysNothing = (i: number): boolean => i !== blocked.i && machine.model.reads?.(operation(i)) === true
     const next = [blocked.i, ...operations.filter((i) => i !== blocked.i)]
       .filter((i) => operation(i).return === null && !done.has(i) && !saysNothing(i))
       .map((row) => ({ row, why: why(row) }))

@@ -11,7 +11,6 @@ import type { Ambiguous } from "../models/calls.ts"
 import { withoutBorrowed } from "../models/derivedModels.ts"
 import { models } from "../models/index.ts"
 import { isOwn } from "../models/validateModel.ts"
-import { withOwnStep } from "../models/withOwnStep.ts"
 import type { Found } from "../weaker/promises.ts"
 import type { CustomModel, Read } from "./formats/Format.ts"
 
@@ -52,7 +51,7 @@ const translating = (given: Model, translate: (x: Operation) => Ambiguous): Mode
   const translated = (x: Operation): Ambiguous => known.getOrInsertComputed(x, translate)
   const program = programOf(model)
   if (program === undefined) {
-    return withOwnStep(model, (state: unknown, operation: Operation): unknown => {
+    const step = (state: unknown, operation: Operation): unknown => {
       const x = translated(operation)
       const next: unknown = model.step(state, x)
       // A `step` may take any output but true for a refusal, so a success has no second meaning here.
@@ -65,7 +64,8 @@ const translating = (given: Model, translate: (x: Operation) => Ambiguous): Mode
         // This operation never returns null.
         return undefined
       }
-    })
+    }
+    return { ...model, step }
   }
   function step(this: Comparison<unknown>, state: unknown, x: Operation): unknown {
     return model.step.call(this, state, translated(x))
@@ -77,7 +77,7 @@ const translating = (given: Model, translate: (x: Operation) => Ambiguous): Mode
     mayAnswer: (x, output) => program.mayAnswer(translated(x), output)
   }
   programs.set(step, runner)
-  return Object.create(model, Object.getOwnPropertyDescriptors({ step })) as Model
+  return { ...model, step }
 }
 
 /** The value itself, if it has no such integer. */

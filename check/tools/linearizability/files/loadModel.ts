@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url"
 import { HistoryError } from "../history/History.ts"
 import { misshapen } from "../history/Model.ts"
 import type { Model } from "../history/Model.ts"
-import { isOfOtherCopy, withoutBorrowed } from "../models/derivedModels.ts"
+import { plainModel } from "../models/derivedModels.ts"
 
 /** Is it a path, and no plain name? */
 export const isPath = (name: string): boolean => /[/\\]|\.[cm]?[jt]s$/.test(name)
@@ -19,8 +19,7 @@ export const loadModel = async (nameOrPath: string): Promise<Model | string> => 
   const wrong = misshapen(model)
   if (wrong !== undefined) throw new HistoryError({ file: nameOrPath, reason: wrong })
   try {
-    // The readers use a model before the checker does: `--init` calls its `from`.
-    return isOfOtherCopy(model) ? withoutBorrowed(model) : model
+    return plainModel(model)
   } catch (error) {
     throw new HistoryError({ file: nameOrPath, reason: messageOf(error) })
   }

@@ -19,6 +19,8 @@ export const withLabels = <A>(labels: ValueLabels, word: () => A): A => {
 /** Outside of a report, a value is shown whole. */
 export const labelled = (text: string, length?: number): string => current?.of(text, length) ?? printable(text)
 
+export const labelledCharacters = (): number => current?.characters ?? 0
+
 export const compared = (sentence: string): string => current?.compared(sentence) ?? sentence
 
 /** The labels that were used for an explanation, or for a history of transactions. Its timeline and page use them too. */

@@ -1,6 +1,7 @@
 // Models with a custom initial value.
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
+import { withBoundMethods } from "./boundMethods.ts"
 import { models } from "./index.ts"
 
 /**
@@ -13,5 +14,5 @@ export function beginningWith(model: Model, value: Json): Model | undefined {
   const begun = model.from?.(value)
   const isBorrowed = begun !== undefined && !Object.values(models).includes(model)
     && Object.values(models).some(({ from }) => from === model.from)
-  return isBorrowed ? { ...model, init: begun.init as unknown } : begun
+  return isBorrowed ? { ...withBoundMethods(model), init: begun.init as unknown } : begun
 }

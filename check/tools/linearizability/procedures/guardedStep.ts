@@ -28,7 +28,7 @@ export const guardedStep = (model: Model): Step => {
     throw new TypeError(`the step of model ${model.name} changes a state in place: it must answer a new one`)
   }
   const guarded = (state: unknown, x: Operation): unknown => {
-    if (!isObject(state)) return step.call(model, state, x)
+    if (!isObject(state)) return step(state, x)
     if (status.isRefused) refuse()
     // A search tries several calls in one state.
     if (contents.state !== state) {
@@ -36,7 +36,7 @@ export const guardedStep = (model: Model): Step => {
       hash = contents.isComplete ? undefined : model.hash?.(state)
     }
     try {
-      return step.call(model, state, x)
+      return step(state, x)
     } finally {
       if (contents.isChanged() || hash !== undefined && !Object.is(hash, model.hash!(state))) refuse()
     }
@@ -45,6 +45,6 @@ export const guardedStep = (model: Model): Step => {
   return guarded
 }
 
-/** A step for a search. A program guards its state itself, and a built-in model is pure. */
+/** A step for a search. A built-in model is pure. A program guards its state itself, and compares states as its `this` does. */
 export const safeStep = (model: Model): Step =>
   programOf(model) !== undefined || model.procedure !== undefined ? model.step.bind(model) : guardedStep(model)

@@ -11,10 +11,12 @@ import { limited } from "./work.ts"
 export const shortSearch = (history: History, model: Model, part: Part, budget: Budget): Found =>
   limited(budget, () => {
     const machine = new Machine(model)
-    const search = new Depth(part, machine.kindsOf(history, part), machine, bytesOfEach(budget))
-    for (let left = 2 ** 11 + 4 * part.rows.length; left >= 0; left--) {
-      const found = search.advance()
-      if (found !== undefined) return found
-    }
-    return OUT_OF_TIME
+    return machine.search(() => {
+      const search = new Depth(part, machine.kindsOf(history, part), machine, bytesOfEach(budget))
+      for (let left = 2 ** 11 + 4 * part.rows.length; left >= 0; left--) {
+        const found = search.advance()
+        if (found !== undefined) return found
+      }
+      return OUT_OF_TIME
+    })
   }, undecidedBy)

@@ -44,11 +44,11 @@ const callOf = (recorder) =>
   ).call
 
 describe.for(Object.entries(entrances))("With %s", ([, enter]) => {
-  const [buffer, path, record] = [Buffer.alloc(1), ["users", ""], { user: {} }]
+  const [buffer, path] = [Buffer.alloc(1), ["users", ""]]
   test.for([
     ["one Buffer", (name) => buffer.fill(name)],
     ["one array", (name) => path.fill(name, 1)],
-    ["one nested object", (name) => (record.user.name = name, record)],
+    ["a new object each time", (name) => ({ user: { name } })],
     ["a new Buffer each time", (name) => Buffer.from(name)]
   ])("%s serves as all keys", async ([, keyOf]) => {
     for (const [last, verdict] of [["b", "ok"], [null, "illegal"]]) {
@@ -58,6 +58,22 @@ describe.for(Object.entries(entrances))("With %s", ([, enter]) => {
       await call("get", keyOf("b"), null, last)
       expect(verdictOf()).toBe(verdict)
     }
+  })
+
+  test.for([
+    ["a key", (account) => account],
+    ["a part of a key", (account) => ["accounts", { account }]]
+  ])("a plain object that has changed is refused as %s", async ([, keyOf]) => {
+    const [call, verdictOf] = enter(kv)
+    const account = { id: 1, calls: 0 }
+    const lostWrite = async () => {
+      await call("get", keyOf({ ...account }), null, null)
+      await call("put", keyOf(account), "a", null)
+      account.calls++
+      await call("get", keyOf(account), null, null)
+      return verdictOf()
+    }
+    await expect(lostWrite()).rejects.toThrow(/has changed to \{ id: 1, calls: 1 \}.*account\.id, or a copy/)
   })
 
   test("a client edits a row that it has written, and one that it has read", async () => {

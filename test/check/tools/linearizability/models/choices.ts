@@ -137,3 +137,14 @@ export const isLinearizable = (service, history, state = service.init) => {
 export const asItWas = (history, now, counts = (_row) => true) =>
   history.map((x, row) => x.return <= now && counts(row) ? x : { ...x, return: null, output: null })
     .filter((x) => x.call <= now)
+
+/** As `isLinearizable`, but a call waits only for the earlier calls of its client that have returned. */
+export const isSequential = (service, history, state = service.init) =>
+  history.every((x) => x.return === null)
+  || history.some((x) =>
+    !history.some((y) => y.client === x.client && y.return !== null && y.return < x.call)
+    && outcomesOf(service, state, x).some(([next, output]) =>
+      (x.return === null || JSON.stringify(output) === JSON.stringify(x.output))
+      && isSequential(service, without(history, x), next)
+    )
+  )

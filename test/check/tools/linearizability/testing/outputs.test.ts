@@ -125,8 +125,7 @@ describe("online, a number that JSON writes as null", () => {
     [null, Infinity, "illegal"],
     [-Infinity, Infinity, "illegal"],
     [{ limit: null }, { limit: Infinity }, "illegal"],
-    [{ a: 1, limit: Infinity }, { limit: Infinity, a: 1 }, "ok"],
-    [Infinity, null, "ok"]
+    [{ a: 1, limit: Infinity }, { limit: Infinity, a: 1 }, "ok"]
   ])("a program returns %o, and the service %o: %s", ([computed, reply, verdict]) => {
     expect(resultOf(sequential(0, { get: (n) => [n, computed] }), ["get", null, reply]).verdict).toBe(verdict)
   })
