@@ -1,10 +1,11 @@
 // Decides single levels of one history: a level is violated if the dependencies that it counts have a cycle.
-// See Adya (1999), and Cerone & Gotsman (2018) for snapshot isolation. The two weakest levels need only that graph.
+// See Adya (1999), and Cerone & Gotsman (2018) for snapshot isolation. The two weakest levels need only that graph,
+// and the levels of visibility add to it.
 import type { Verdict } from "../../linearizability/history/Result.ts"
 import { concluded } from "../graph/versionOrder.ts"
 import type { Rung } from "../graph/Dependencies.ts"
 import type { Fault } from "../graph/readAnomalies.ts"
-import { definitionOf, includes, levelOf } from "../history/levels.ts"
+import { definitionOf, includes, isOfVisibility, levelOf } from "../history/levels.ts"
 import type { Level } from "../history/levels.ts"
 import { DRAWN, inTime, shortageOf } from "../history/limits.ts"
 import type { Limits } from "../history/limits.ts"
@@ -14,6 +15,7 @@ import { hasOrderOfReads } from "../graph/readsFrom.ts"
 import { replay } from "../graph/replay.ts"
 import { cycleFor, search, searchRegisters } from "../search/search.ts"
 import type { Refutation } from "../search/search.ts"
+import { isObliged, violationOf } from "../visibility/decideVisibility.ts"
 
 export type Decision = Refutation | "ok" | "unknown"
 
@@ -69,8 +71,15 @@ export class Decisions {
     this.#replayed ??= inTime(() => replay({ ...this.#placement, patience }, definitionOf(this.strictest).time))
   }
 
+  hasFault(level: Level): boolean {
+    return this.#faults.some(({ breaks }) => includes(level, breaks))
+  }
+
   verdictOn(level: Level, patience?: Deadline): Verdict {
-    if (this.#faults.some(({ breaks }) => includes(level, breaks))) return "illegal"
+    const isImplied = [...this.#decided].some(([other, decision]) =>
+      typeof decision === "object" && includes(level, other)
+    )
+    if (isImplied || this.hasFault(level)) return "illegal"
     const knowable = this.knowable(level)
     const decision = this.of(knowable, patience)
     if (decision === "ok") return includes(knowable, level) ? "ok" : "unknown"
@@ -82,6 +91,10 @@ export class Decisions {
     const isImplied = [...this.#decided].some(([other, decision]) => decision === "ok" && includes(other, level))
     if (isImplied || this.#replayed === "ok") return "ok"
     if (this.shortage !== undefined) return "unknown"
+    const committed = isOfVisibility(level)
+      ? this.of(levelOf("read-committed", definitionOf(level).time), patience)
+      : "ok"
+    if (committed !== "ok") return committed
     const decision = this.#decided.get(level) ?? inTime(() => this.#decide({ ...this.#placement, patience }, level))
     if (decision !== undefined) this.#decided.set(level, decision)
     return decision ?? "unknown"
@@ -89,6 +102,10 @@ export class Decisions {
 
   #decide(placement: Placement, level: Level): Decision {
     placement.patience.look()
+    if (isOfVisibility(level)) {
+      const steps = violationOf(placement, definitionOf(level))
+      return steps === undefined ? "ok" : { steps, placement, chains: placement.chains, isOneOfMany: false }
+    }
     const rung = rungOf(level)
     if (!rung.antidependencies) {
       const isByReads = placement.history.workload === "register" && rung.time !== "all"
@@ -96,6 +113,17 @@ export class Decisions {
       return cycleFor(placement, concluded(placement, placement.chains), rung)
     }
     if (placement.history.workload === "append") return search(placement, rung)
-    return searchRegisters(placement, rung, level === this.strictest ? this.#replayed : undefined)
+    const replayed = level === this.strictest ? this.#replayed : undefined
+    return searchRegisters(placement, rung, replayed, () => this.#fractured(placement.patience))
+  }
+
+  /** The transactions of a violation of read atomic. They violate each stronger level too, and are found without a search. */
+  #fractured(patience: Deadline): ReadonlySet<number> | undefined {
+    const decision = this.of("read-atomic", patience)
+    if (typeof decision === "string") return undefined
+    const { owners } = this.#placement
+    return new Set(
+      decision.steps.flatMap((step) => [step.from, step.to, ...isObliged(step) ? [owners[step.read]!] : []])
+    )
   }
 }

@@ -138,6 +138,11 @@ export class Narrator {
       case "ordered":
         return `${by(claim.first)} ${wrote} ${value(claim.first)} to ${this.#object(claim.first)}, `
           + `and ${by(claim.second)} ${wrote} ${value(claim.second)} later${this.#why(claim)}`
+      case "superseded":
+        return `${by(claim.read)} must see ${by(claim.first)}, since ${
+          claim.path.map((step) => this.#sentence(step)).join("; ")
+        }; `
+          + `yet ${saw(claim.read)}, which ${by(claim.second)} wrote, and not ${the(claim.first)}`
       case "unwritten":
         return `${saw(claim.read, claim.value)}, but no transaction ${wrote} ${this.#value(claim.value)} to `
           + this.#object(claim.read)

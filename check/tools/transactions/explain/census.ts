@@ -11,7 +11,7 @@ import { RW, WW } from "../graph/Dependencies.ts"
 import type { Step } from "../graph/Dependencies.ts"
 import { cyclicComponents } from "../graph/Digraph.ts"
 import type { Cycle, TransactionsResult } from "../decide/judge.ts"
-import { definitionOf, includes, levelOf } from "../history/levels.ts"
+import { definitionOf, includes, isOfVisibility, levelOf } from "../history/levels.ts"
 import type { Level } from "../history/levels.ts"
 import { DRAWN, inTime, LATE, shortageOf } from "../history/limits.ts"
 import { placeAgain } from "../graph/Placement.ts"
@@ -40,6 +40,7 @@ export interface Census {
 }
 
 const OPEN_ORDER = "the reads leave the order of some writes open, and cycles that depend on it are not counted"
+const FIRST_MISS = "the search for missed writes ends at the weakest violated level, and at its first example"
 const DISORDERED = "lists whose reads fit no order of appends were not searched for further anomalies"
 
 export const censusOf = (placement: Placement, result: TransactionsResult, memory: number): Census => {
@@ -49,6 +50,8 @@ export const censusOf = (placement: Placement, result: TransactionsResult, memor
     const faults = allFaultsIn(placement)
     const isDirty = !includes(level, "read-committed")
     if (!isDirty) countFaults(census, placement, faults, level)
+    // The cycles that can be counted below snapshot isolation violate read committed.
+    if (isOfVisibility(level) && result.anomalies.every(({ breaks }) => isOfVisibility(breaks))) return true
     const shortage = shortageOf(placement.history, DRAWN, memory)
     if (shortage !== undefined) return census.gaps.push(`cycles were not counted: ${shortage}`)
     const clean = isDirty || census.tallies.has("G1a") ? withoutDirtyElements(placement, isDirty) : placement
@@ -63,6 +66,7 @@ export const censusOf = (placement: Placement, result: TransactionsResult, memor
     countCycles(census, clean, certain, result)
     return true
   })
+  if (isOfVisibility(level)) census.gaps.push(FIRST_MISS)
   if (isDone === undefined) census.gaps.push(LATE)
   return census
 }

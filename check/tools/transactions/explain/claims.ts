@@ -70,10 +70,19 @@ export interface Ordered {
   readonly read?: number
 }
 
+/** The read returned the second write, although it must see the first: `path` leads from that writer to the reader. */
+interface Superseded {
+  readonly is: "superseded"
+  readonly first: number
+  readonly second: number
+  readonly read: number
+  readonly path: ReadonlyArray<Dependency>
+}
+
 export type Miss = Missed | Overwritten | Outdated
 
 /** A reason why one transaction comes before another. */
-export type Dependency = Ended | Observed | Miss | Listed | Updated | Unaware | Ordered
+export type Dependency = Ended | Observed | Miss | Listed | Updated | Unaware | Ordered | Superseded
 
 /** A read that no order of transactions explains, or a fact that points to the cause of a cycle. */
 export type Finding =
@@ -101,6 +110,7 @@ export const endsOf = (history: Transactions, claim: Dependency): readonly [numb
     case "listed":
     case "updated":
     case "ordered":
+    case "superseded":
       return owners(claim.first, claim.second)
   }
 }
@@ -201,6 +211,9 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
       return are([], [first, second]) && owner(first) !== owner(second) && isConnected && path.every(holds)
         && (read === undefined || holds({ is: "observed", read, write: second }))
     }
+    case "superseded":
+      return claim.path.length > 0 && claim.path.every(({ is }) => is === "observed" || is === "ended")
+        && holds({ ...claim, is: "ordered" })
     case "unwritten":
       return isRead(claim.read) && seen(claim.read).includes(claim.value) && (isList || claim.value !== history.initial)
         && writesOf(keys.at(claim.read), claim.value).length === 0

@@ -19,6 +19,8 @@ import type { Placement } from "../graph/Placement.ts"
 import { ABORTED, COMMITTED, OPEN } from "../history/Transactions.ts"
 import type { Transactions } from "../history/Transactions.ts"
 import { unprojected } from "./unproject.ts"
+import { isObliged } from "../visibility/decideVisibility.ts"
+import { visibilityArgument } from "./visibilityArgument.ts"
 
 /** An anomaly as plain data. Its transactions are called T1, T2, ... */
 export interface ExplainedAnomaly {
@@ -81,6 +83,11 @@ const meanings: Readonly<Record<string, string>> = {
   "G-nonadjacent": "snapshots that fit no single order",
   "G2-item": "write skew",
   "lost-update": "two updates of the same version",
+  "non-monotonic-read": "a read goes back behind what its transaction saw",
+  "fractured-read": "only part of a transaction is seen",
+  "fractured-read-realtime": "stale read",
+  "fractured-read-process": "stale read within a session",
+  "causality-violation": "an effect is seen without its cause",
   G1a: "aborted read",
   G1b: "intermediate read",
   "thin-air-read": "a read of a value that was never written",
@@ -110,7 +117,9 @@ export const explain = (
   recorded: Transactions = placement.history
 ): ExplainedAnomaly => {
   const found = "steps" in anomaly
-    ? nameArgument(placement, chooseCycle(placement, anomaly), anomaly.breaks)
+    ? anomaly.steps.some(isObliged)
+      ? visibilityArgument(placement, anomaly)
+      : nameArgument(placement, chooseCycle(placement, anomaly), anomaly.breaks)
     : findingOf(placement, anomaly)
   const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
   const isRecorded = (claim: Claim | undefined) => claim === undefined || isTrue(recorded, restated(claim))
@@ -152,7 +161,7 @@ const ofCycle = (
     notes: [
       ...narrator.orders,
       ...remarks.map((remark) => narrator.tell(remark)),
-      ...(name === nameOf(placement, steps) ? [] : [WIDER_NAME]),
+      ...(steps.some(isObliged) || name === nameOf(placement, steps) ? [] : [WIDER_NAME]),
       ...(sufficient.length === 0 ? [] : [`these ${sufficient.length} transactions alone violate the level`])
     ]
   }

@@ -6,7 +6,7 @@ import { checkTransactions } from "../decide/check.ts"
 import { explain } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import type { TransactionsResult } from "../decide/judge.ts"
-import { includes } from "../history/levels.ts"
+import { includes, isOfVisibility } from "../history/levels.ts"
 import type { Level } from "../history/levels.ts"
 import { inTime } from "../history/limits.ts"
 import type { Placement } from "../graph/Placement.ts"
@@ -16,6 +16,8 @@ import type { Transactions } from "../history/Transactions.ts"
 
 /** The time for a search that only adds to the list. */
 const SEARCH_MS = 2000
+
+const MERGED = "a store that merges concurrent appends shows this too; test it with registers"
 
 export interface AnomalyList {
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
@@ -48,7 +50,9 @@ export const listAnomalies = (
   const kinds = Map.groupBy(all.filter((anomaly) => !isOpen(anomaly) || !isImplied(anomaly)), ({ name }) => name)
   const anomalies = [...kinds].map(([name, examples]): ExplainedAnomaly => {
     const { count, unit } = tallies.get(name) ?? { count: 1, unit: "examples" as const }
-    return { ...smallestFirst(examples)[0]!, count, unit }
+    const example = smallestFirst(examples)[0]!
+    const mayBeMerged = name === "incompatible-order" && isOfVisibility(result.level)
+    return { ...example, count, unit, ...mayBeMerged && { notes: [...example.notes, MERGED] } }
   })
   const incomplete = reason === undefined ? gaps : [...gaps, "values that identify no committed write were left out"]
   return {

@@ -55,7 +55,8 @@ const kinds = {
   listed: WW,
   updated: WW,
   unaware: WW,
-  ordered: WW
+  ordered: WW,
+  superseded: WW
 } as const
 
 const stepOf = ({ history }: Placement, claim: Dependency): Step => {

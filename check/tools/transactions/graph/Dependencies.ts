@@ -2,6 +2,7 @@
 import { cyclicComponents, digraph, ON, shortestCycle } from "./Digraph.ts"
 import type { Digraph, Emit } from "./Digraph.ts"
 import type { Conclusions } from "./versionOrder.ts"
+import type { Deadline } from "../history/Deadline.ts"
 import type { Time } from "../history/levels.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
@@ -62,10 +63,12 @@ export const cycleIn = (
   placement: Placement,
   conclusions: Conclusions,
   rung: Rung
-): ReadonlyArray<Step> | undefined => {
-  const { length } = placement.history
-  const graph = graphOf(placement, conclusions, rung)
-  const components = cyclicComponents(graph, placement.patience)
+): ReadonlyArray<Step> | undefined =>
+  stepsOfCycle(graphOf(placement, conclusions, rung), placement.history.length, placement.patience)
+
+/** The same for a graph whose first `length` nodes are the transactions. */
+export const stepsOfCycle = (graph: Digraph, length: number, patience: Deadline): ReadonlyArray<Step> | undefined => {
+  const components = cyclicComponents(graph, patience)
   if (components === undefined) return undefined
   const { edges, sources } = shortestCycle(graph, components)
   // What costs nothing goes on from the same transaction, or from none.

@@ -1,8 +1,8 @@
 // The names of dependency cycles: Adya's (1999), and Elle's for cycles with time edges.
 import { RW, TIME, WR } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
-import { definitionOf, levelOf } from "../history/levels.ts"
-import type { Isolation, Level, Time } from "../history/levels.ts"
+import { definitionOf, levelOf, visibilities } from "../history/levels.ts"
+import type { Isolation, Level, Time, Visibility } from "../history/levels.ts"
 import type { Placement } from "./Placement.ts"
 import { READ, WRITE } from "../history/Transactions.ts"
 import { NONE } from "../history/Versions.ts"
@@ -29,7 +29,13 @@ const timeOf = (names: ReadonlyArray<string>): Time =>
   (["all", "processes"] as const).find((time) => names.some((name) => name.endsWith(suffixes[time]))) ?? "none"
 
 /** The weakest level that forbids cycles of this name. A lost update is a G-single. */
-export const levelAgainst = (name: string): Level => levelOf(isolations[kindOf(name)], timeOf([name]))
+export const levelAgainst = (name: string): Level => {
+  const visibility = (Object.keys(visibilities) as Array<Visibility>).find((key) => name.startsWith(visibilities[key]))
+  return levelOf(visibility ?? isolations[kindOf(name)], timeOf([name]))
+}
+
+/** The anomaly of a history that violates this level of visibility, and no weaker one. */
+export const visibilityName = (isolation: Visibility, time: Time): string => visibilities[isolation] + suffixes[time]
 
 /** The name that covers cycles of all these names. */
 export const mostGeneral = (names: ReadonlyArray<string>): string =>

@@ -89,12 +89,12 @@ export const allFaultsIn = (placement: Placement): ReadonlyArray<Fault> => {
       else if (history.workload === "append") {
         const base = previous[before]!
         if (base !== NONE && kinds.at(base) === READ && versions[base] !== chains.before[version])
-          fault("internal", "snapshot-isolation", i, base)
+          fault("internal", "read-atomic", i, base)
       }
     } else {
       if (!isOwn && writer !== NONE && isPassing[writer] === 1) fault("G1b", "read-committed", i, writer)
       if (before !== NONE && versions[before] !== version)
-        fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "snapshot-isolation", i, before)
+        fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "read-atomic", i, before)
     }
   }
   return found

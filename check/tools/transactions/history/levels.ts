@@ -2,11 +2,19 @@
 import type { TransactionPromise } from "../../linearizability/weaker/promises.ts"
 
 /** From the weakest to the strongest. */
-const isolations = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"] as const
+const isolations = [
+  "read-uncommitted",
+  "read-committed",
+  "monotonic-atomic-view",
+  "read-atomic",
+  "causal",
+  "snapshot-isolation",
+  "serializable"
+] as const
 export type Isolation = (typeof isolations)[number]
 
 /** The order that a level respects: none, that of each process, or real time. */
-const times = ["none", "processes", "all"] as const
+export const times = ["none", "processes", "all"] as const
 export type Time = (typeof times)[number]
 
 export interface Definition {
@@ -24,6 +32,18 @@ const definitions = {
   "strong-snapshot-isolation": { isolation: "snapshot-isolation", time: "all" },
   "strong-session-snapshot-isolation": { isolation: "snapshot-isolation", time: "processes" },
   "snapshot-isolation": { isolation: "snapshot-isolation", time: "none" },
+  "strong-causal": { isolation: "causal", time: "all" },
+  "strong-causal-cerone": { isolation: "causal", time: "all" },
+  causal: { isolation: "causal", time: "processes" },
+  "strong-session-causal": { isolation: "causal", time: "processes" },
+  "strong-session-causal-cerone": { isolation: "causal", time: "processes" },
+  "causal-cerone": { isolation: "causal", time: "none" },
+  "strong-read-atomic": { isolation: "read-atomic", time: "all" },
+  "strong-session-read-atomic": { isolation: "read-atomic", time: "processes" },
+  "read-atomic": { isolation: "read-atomic", time: "none" },
+  "strong-monotonic-atomic-view": { isolation: "monotonic-atomic-view", time: "all" },
+  "strong-session-monotonic-atomic-view": { isolation: "monotonic-atomic-view", time: "processes" },
+  "monotonic-atomic-view": { isolation: "monotonic-atomic-view", time: "none" },
   "strong-read-committed": { isolation: "read-committed", time: "all" },
   "strong-session-read-committed": { isolation: "read-committed", time: "processes" },
   "read-committed": { isolation: "read-committed", time: "none" },
@@ -38,7 +58,25 @@ export type Level = keyof typeof definitions
 export const levels = Object.keys(definitions) as ReadonlyArray<Level>
 
 /** A result is stated in these levels and the requested one. Each implies the later ones. */
-export const mainLevels = ["strict-serializable", "serializable", "snapshot-isolation", "read-committed"] as const
+export const mainLevels = [
+  "strict-serializable",
+  "serializable",
+  "snapshot-isolation",
+  "read-atomic",
+  "monotonic-atomic-view",
+  "read-committed"
+] as const
+
+/** The isolations that say whom a read must see, from the weakest to the strongest, each with the name of its anomaly. */
+export const visibilities = {
+  "monotonic-atomic-view": "non-monotonic-read",
+  "read-atomic": "fractured-read",
+  causal: "causality-violation"
+} as const satisfies Partial<Record<Isolation, string>>
+
+export type Visibility = keyof typeof visibilities
+
+export const isOfVisibility = (level: Level): boolean => definitions[level].isolation in visibilities
 
 export const definitionOf = (level: Level): Definition => definitions[level]
 
@@ -63,4 +101,5 @@ export const breakAll = (anomalies: ReadonlyArray<{ readonly breaks: Level }>): 
 
 /** The level as a noun, for reports. */
 export const promiseOf = (level: Level): TransactionPromise =>
-  level.replaceAll("-", " ").replace("serializable", "serializability") as TransactionPromise
+  (level === "causal" ? "strong-session-causal" : level).replace(/causal(-cerone)?/, "causal-consistency")
+    .replaceAll("-", " ").replace("serializable", "serializability") as TransactionPromise

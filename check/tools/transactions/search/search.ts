@@ -32,6 +32,9 @@ export const cycleFor = (placement: Placement, conclusions: Conclusions, rung: R
   return steps === undefined ? "ok" : { steps, placement, chains: conclusions.chains, isOneOfMany: false }
 }
 
+/** Finds transactions that may have a cycle among themselves. It is asked only before a search for an order of writes. */
+type Suspects = () => ReadonlySet<number> | undefined
+
 /**
  * For registers without faults. A serial order is valid under snapshots too, and is cheap to find. Without one, the
  * transactions that prevent it are the first place to look for a cycle.
@@ -39,15 +42,16 @@ export const cycleFor = (placement: Placement, conclusions: Conclusions, rung: R
 export const searchRegisters = (
   placement: Placement,
   rung: Rung,
-  replayed: Replayed = replay(placement, rung.time)
+  replayed: Replayed = replay(placement, rung.time),
+  suspects?: Suspects
 ): Refutation | "ok" => {
   if (replayed === "ok") return "ok"
   const found = replayed === "unknown" ? "ok" : searchAmong(placement, replayed, rung)
-  return found === "ok" ? search(placement, rung) : found
+  return found === "ok" ? search(placement, rung, suspects) : found
 }
 
 /** Every "ok" is an order of writes whose graph was checked for cycles. */
-export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
+export const search = (placement: Placement, rung: Rung, suspects?: Suspects): Refutation | "ok" => {
   const { history } = placement
   const known = conclude(placement)
   const found = cycleFor(placement, known, rung)
@@ -56,6 +60,9 @@ export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
   const verify = (chains: Chains) => cycleFor(placement, concluded(placement, chains), rung)
   const commits = history.timestamps?.commits
   if (commits !== undefined && verify(sorted(placement, known, loose, (t) => commits[t]!)) === "ok") return "ok"
+  const some = suspects?.()
+  const suspected = some === undefined ? "ok" : searchAmong(placement, some, rung)
+  if (suspected !== "ok") return suspected
 
   const { chains, core, isFound } = orderOf(placement, known, loose, rung)
   const local = core === undefined ? "ok" : searchAmong(placement, core, rung)
