@@ -116,10 +116,18 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
     throw new Error(`no anomaly at ${isolation}`)
   }
 
-  test("read committed holds at read committed, and nothing stronger", async () => {
-    const { report, status } = await recordUntil("read-committed", ({ strongest }) => strongest === "read-committed")
+  test("monotonic atomic view holds at read committed, and nothing stronger", async () => {
+    const level = "monotonic-atomic-view"
+    const { report, status } = await recordUntil("read-committed", ({ strongest }) => strongest === level)
     expect(status).toBe(1)
-    expect(report()).toMatchObject({ verdict: "illegal", strongest: "read-committed", promised: "read-committed" })
+    expect(report()).toMatchObject({ verdict: "illegal", strongest: level, promised: level, promisedVerdict: "ok" })
+  })
+
+  test("causal consistency holds at repeatable read", async () => {
+    const flags = ["--isolation", "repeatable-read", "--level", "causal", "--json"]
+    const { report, status } = await record([postgres.url(), ...flags, ...bounded(300)])
+    expect(status).toBe(0)
+    expect(report().histories).toMatchObject([{ level: "causal", verdict: "ok" }, { level: "causal", verdict: "ok" }])
   })
 
   test("both workloads find write skew at repeatable read, where snapshot isolation holds", async () => {
@@ -211,7 +219,7 @@ describe.skipIf(!hasPostgres)("on a server (needs PostgreSQL and pg)", () => {
     const { status, stdout } = await record([url, ...flags, ...bounded(200)])
     expect(status).toBe(1)
     expect(stdout).toMatch(/^lost commits in \S+ 1 acknowledged, but missing at the end; .*\.edn:\d+\)$/m)
-    expect(stdout).toContain("promises read-committed: violated")
+    expect(stdout).toContain("promises monotonic-atomic-view: violated")
   })
 
   test("clients and final reads are spread over the hosts, and skip one that is down", async () => {

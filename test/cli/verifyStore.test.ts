@@ -96,7 +96,7 @@ test.each([["g-counter", staleCounter, "0"], ["g-set", staleSet, "[]"]])(
   }
 )
 
-test("a promised model between two levels fails with the weaker one, and holds with the stronger one", async () => {
+test("a promised model is decided by its own level, or else by the two levels around it", async () => {
   const verdictOf = async (model: string, operations: Operations): Promise<string> => {
     const files = { "history.edn": edn(operations), "jepsen.log": command(`--consistency-models ${model}`) }
     return (await reportOn(addRun(newStore(), "txn-rw-register", files))).verdict
@@ -108,7 +108,11 @@ test("a promised model between two levels fails with the weaker one, and holds w
   const intermediate = writeAndRead("[[:w 1 4] [:w 1 5]]", "[[:r 1 nil]]", "[[:r 1 4]]")
   const fractured = writeAndRead("[[:w 1 4] [:w 2 4]]", "[[:r 1 nil] [:r 2 nil]]", "[[:r 1 4] [:r 2 nil]]")
   expect(await verdictOf("monotonic-atomic-view", intermediate)).toBe("illegal")
-  expect(await verdictOf("read-atomic", fractured)).toBe("unknown")
+  expect(await verdictOf("read-atomic", fractured)).toBe("illegal")
+  expect(await verdictOf("causal-cerone", fractured)).toBe("illegal")
+  expect(await verdictOf("monotonic-atomic-view", staleRegister)).toBe("ok")
+  expect(await verdictOf("cursor-stability", intermediate)).toBe("illegal")
+  expect(await verdictOf("cursor-stability", fractured)).toBe("unknown")
   expect(await verdictOf("serializable,cursor-stability", staleRegister)).toBe("ok")
 })
 
@@ -118,10 +122,11 @@ test("an echo may be recorded without the body around it", async () => {
   expect(await Promise.all(['"hi"', '"ho"', "nil"].map(verdictOf))).toEqual(["ok", "illegal", "illegal"])
 })
 
-test("a promised model without a checker is undecided", async () => {
-  const files = { "history.edn": edn(staleRegister), "jepsen.log": command("--consistency-models causal-cerone") }
+// Jepsen's `causal` is not the level of that name.
+test.for(["prefix", "causal"])("the promised model %s has no checker, and is undecided", async (model) => {
+  const files = { "history.edn": edn(staleRegister), "jepsen.log": command(`--consistency-models ${model}`) }
   const { ending, text } = await verify(addRun(newStore(), "txn-rw-register", files))
-  expect([ending, text]).toEqual(["undecided", expect.stringContaining("causal-cerone was not checked")])
+  expect([ending, text]).toEqual(["undecided", expect.stringContaining(`${model} was not checked`)])
 })
 
 test("links to a run, copies in their place and history.txt cause no second verdict", async () => {

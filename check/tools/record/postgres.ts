@@ -10,10 +10,13 @@ import { targetOf } from "./postgresUrl.ts"
 import { readOf } from "./workloads.ts"
 import type { Step, Workload } from "./workloads.ts"
 
-/** SQL's isolation levels, and the level that PostgreSQL's manual describes for each. */
+/**
+ * SQL's isolation levels, and the level that PostgreSQL's manual describes for each. At read committed, each statement
+ * takes a new snapshot, so it sees all writes of a transaction that an earlier statement saw.
+ */
 export const promises = {
-  "read-uncommitted": "read-committed",
-  "read-committed": "read-committed",
+  "read-uncommitted": "monotonic-atomic-view",
+  "read-committed": "monotonic-atomic-view",
   "repeatable-read": "snapshot-isolation",
   serializable: "serializable"
 } as const satisfies Readonly<Record<string, Level>>

@@ -4,18 +4,20 @@ import { includes, levels } from "./history/levels.ts"
 import type { Level } from "./history/levels.ts"
 import type { TransactionsReport } from "./verify.ts"
 
-/** These models of Elle have no checker. Each implies read committed, and follows from snapshot isolation. */
-const intermediate = ["cursor-stability", "monotonic-atomic-view", "read-atomic"]
+/** This model of Elle has no checker. It implies read committed, and follows from snapshot isolation. */
+const intermediate = "cursor-stability"
 
-const levelNamed = (name: string): Level | undefined => levels.find((level) => level === name)
+/** Jepsen's `causal` is a model of single operations, and not the level of that name. */
+const levelNamed = (name: string): Level | undefined =>
+  name === "causal" ? undefined : levels.find((level) => level === name)
 
 /** A level that the model implies. */
 const levelBelow = (name: string): Level =>
-  levelNamed(name) ?? (intermediate.includes(name) ? "read-committed" : "read-uncommitted")
+  levelNamed(name) ?? (name === intermediate ? "read-committed" : "read-uncommitted")
 
 /** A level that implies the model. */
 const levelAbove = (name: string): Level =>
-  levelNamed(name) ?? (intermediate.includes(name) ? "snapshot-isolation" : "strict-serializable")
+  levelNamed(name) ?? (name === intermediate ? "snapshot-isolation" : "strict-serializable")
 
 /** The reader for the level `asked`, or else for the strongest of `promised`, or else for the default level. */
 export const readerAtPromisedLevel = (
