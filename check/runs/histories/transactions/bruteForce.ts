@@ -1,11 +1,13 @@
 /**
  * A brute-force checker for the state-based definitions of isolation levels (Crooks, Pu, Alvisi & Clement 2017).
  * Transactions are ordered, and each produces a state from the previous state. An isolation level defines the states
- * from which a transaction may read.
+ * from which a transaction may read. `visibility.ts` has the levels between read committed and snapshot isolation.
  */
 import type { Json } from "../../../tools/linearizability/history/Texts.ts"
 import type { Level } from "../../../tools/transactions/history/levels.ts"
 import type { Transaction } from "../../../tools/transactions/input/Transaction.ts"
+import { hasCommitOrder } from "./visibility.ts"
+import type { Precedes } from "./visibility.ts"
 
 /** By object, what it has; a list as the text of its elements. */
 type State = ReadonlyMap<string, string>
@@ -16,9 +18,6 @@ interface Commit {
   readonly state: State
 }
 
-/** Must `x` take effect before `y` begins? */
-type Precedes = (x: Transaction, y: Transaction) => boolean
-
 /** At equal times, the transactions of one client have the order of the list. */
 const orderAt = (level: Level, list: ReadonlyArray<Transaction>): Precedes => (x, y) => {
   if (x.return === null || x.return > y.call || !/^(?:strict|strong)-/.test(level)) return false
@@ -28,8 +27,10 @@ const orderAt = (level: Level, list: ReadonlyArray<Transaction>): Precedes => (x
 
 /** Whether the level allows some order of the committed transactions and a subset of those with unknown outcome. */
 export const holds = (level: Level, transactions: ReadonlyArray<Transaction>, init: Json = null): boolean => {
+  if (level === "causal") return holds("strong-session-causal", transactions, init)
   const committed = transactions.filter((x) => x.aborted !== true)
   const precedes = orderAt(level, transactions)
+  if (/atomic|causal/.test(level)) return hasCommitOrder(level, transactions, precedes, init)
   const isDirty = level.endsWith("read-uncommitted")
   const from = (rest: ReadonlyArray<Transaction>, row: ReadonlyArray<Commit>): boolean => {
     const { state } = row.at(-1)!

@@ -14,7 +14,10 @@ const isolations: Readonly<Record<string, Level>> = {
   "duplicate-elements": "read-committed",
   "incompatible-order": "read-committed",
   "future-read": "read-committed",
-  internal: "snapshot-isolation",
+  "non-monotonic-read": "monotonic-atomic-view",
+  internal: "read-atomic",
+  "fractured-read": "read-atomic",
+  "causality-violation": "causal-cerone",
   "lost-update": "snapshot-isolation",
   "G-single": "snapshot-isolation",
   "G-nonadjacent": "snapshot-isolation",
@@ -28,6 +31,10 @@ export const levelAgainst = (name: string): Level => {
   if (isolation === undefined) throw new Error(`no anomaly is called ${name}`)
   return `${time === undefined ? "" : time === "-process" ? "strong-session-" : "strong-"}${isolation}` as Level
 }
+
+/** Is this the anomaly of a level between read committed and snapshot isolation? */
+export const isMissedWrite = (name: string): boolean =>
+  /^(?:non-monotonic-read|fractured-read|causality-violation)/.test(name)
 
 type Edge = readonly [from: Transaction, to: Transaction]
 

@@ -6,6 +6,9 @@ import type { Random } from "../../../tools/support/Random.ts"
 /** Where transactions read from: the state before them, one earlier state, any earlier state each time, or anything. */
 const manners = ["serially", "snapshots", "loosely", "wildly"] as const
 
+/** What a lagging read still sees: nothing, what its transaction has seen, also its client's writes, or all that ended. */
+const guarantees = ["none", "transaction", "client", "ended"] as const
+
 type State = Readonly<Record<string, ReadonlyArray<number>>>
 
 export interface Variant {
@@ -15,6 +18,8 @@ export interface Variant {
   readonly repeats?: boolean
   /** The clock is coarse, an abort has no return, and a client goes on after an unknown outcome. */
   readonly casual?: boolean
+  /** Transactions are short, and each read is either fresh, or as stale as a weak guarantee allows. */
+  readonly lagging?: boolean
 }
 
 /** A few transactions, executed serially by a database that keeps only some of its guarantees. */
@@ -22,8 +27,10 @@ export const randomTransactions = (
   random: Random,
   workload: Workload,
   count: number = 3 + random.below(3),
-  { casual = false, init = null, repeats = false }: Variant = {}
+  variant: Variant = {}
 ): ReadonlyArray<Transaction> => {
+  if (variant.lagging === true) return laggingTransactions(random, workload, count, variant)
+  const { casual = false, init = null, repeats = false } = variant
   const keys = ["x", "y", "z"].slice(0, 1 + random.below(3))
   const manner = random.of(manners)
   const spread = random.below(6)
@@ -66,4 +73,76 @@ export const randomTransactions = (
     last.set(free, end ?? (casual ? call : Infinity))
     return { client: free, operations, call, return: end, ...(isAborted ? { aborted: true } : {}) }
   })
+}
+
+/** An element of a list, or a value of a register, with the transaction that wrote it. */
+interface Written {
+  readonly value: number
+  readonly writer: number
+}
+
+/** These histories often separate the levels from read committed to snapshot isolation. */
+const laggingTransactions = (
+  random: Random,
+  workload: Workload,
+  count: number,
+  { casual = false, init = null, repeats = false }: Variant
+): ReadonlyArray<Transaction> => {
+  // In a chain, a transaction reads the latest write, and writes the next key. Otherwise it mostly only reads, or writes.
+  const isChain = random.percent(45)
+  const keys = ["x", "y", "z"].slice(0, random.of(isChain ? [2, 3, 3] : [1, 1, 2, 2]))
+  const guarantee = random.of(isChain ? guarantees.slice(1) : ["none", "none", ...guarantees])
+  const spread = random.of([0, 0, 1, 5])
+  const tick = casual ? random.of([10, 20, 1000]) : 1
+  const history: Array<Transaction> = []
+  let logs = new Map<string, ReadonlyArray<Written>>(keys.map((key) => [key, []]))
+  let written = 0
+  let k = 0
+  const last = new Map<number, number>()
+
+  for (let n = 0; n < count; n++) {
+    const call = Math.floor((10 * n - 10 * random.below(spread + 1)) / tick)
+    const returned = Math.floor((10 * n + 1 + 10 * random.below(spread + 1)) / tick)
+    const idle = [0, 1, 2].filter((client) => (last.get(client) ?? -Infinity) <= call)
+    const client = idle.length === 0 ? 3 + n : random.percent(30) ? idle[0]! : random.of(idle)
+    const isFollowed = (x: Transaction): boolean =>
+      x.return !== null && (guarantee === "ended" ? x.return < call : guarantee === "client" && x.client === client)
+    const seen = new Set([n, ...history.keys().filter((m) => isFollowed(history[m]!))])
+    const own = new Map(logs)
+    const isReader = n === count - 1 || (n > 1 && random.percent(30))
+    const operations = Array.from(
+      { length: n === 0 ? 1 + random.below(2) : random.of([1, 2, 2, 2, 2, 3]) },
+      (_, step): MicroOperation => {
+        if (step > 0 && random.percent(90)) k = (k + 1) % keys.length
+        const [key, log] = [keys[k]!, own.get(keys[k]!)!]
+        if (n === 0 || random.percent(isReader || (isChain && step === 0) ? 5 : 90)) {
+          const value = repeats && random.percent(20) ? random.below(written + 1) : ++written
+          own.set(key, [...log, { value, writer: n }])
+          return [workload === "append" ? "append" : "w", key, value]
+        }
+        const least = log.findLastIndex(({ writer }) => guarantee === "none" ? writer === n : seen.has(writer)) + 1
+        const isFresh = random.percent(step > 0 ? 10 : isChain ? 90 : 60)
+        // Nil after a value violates even the weakest of these levels, so a read without guarantee avoids it.
+        const oldest = guarantee === "none" && random.percent(80) ? Math.max(least, Math.min(log.length, 1)) : least
+        let length = isFresh ? log.length : oldest + (random.percent(50) ? 0 : random.below(log.length - oldest + 1))
+        while (length > 0 && log[length]?.writer === log[length - 1]!.writer) length++
+        const part = log.slice(workload === "append" ? 0 : Math.max(length - 1, 0), length)
+        for (const { writer } of part) seen.add(writer)
+        return ["r", key, workload === "append" ? part.map(({ value }) => value) : part[0]?.value ?? init]
+      }
+    )
+    const outcome = random.below(100)
+    const [isAborted, isOpen] = [outcome < 4, outcome >= 4 && outcome < 14]
+    if (!isAborted && (!isOpen || random.percent(80))) logs = own
+    const end = isOpen || (isAborted && casual) ? null : returned
+    last.set(client, end ?? (casual ? call : Infinity))
+    history.push({ client, operations, call, return: end, ...(isAborted ? { aborted: true } : {}) })
+  }
+  // Two neighbours commit against the order of their times.
+  if (count > 1 && random.percent(15)) {
+    const n = random.below(count - 1)
+    const [x, y] = [history[n]!, history[n + 1]!]
+    history.splice(n, 2, { ...x, operations: y.operations }, { ...y, operations: x.operations })
+  }
+  return history
 }

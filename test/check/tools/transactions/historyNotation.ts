@@ -21,6 +21,23 @@ export const fromNotation = (text: string): ReadonlyArray<Transaction> => {
   })
 }
 
+/**
+ * Transactions between bars, each after its process and perhaps its times: `p0: w x 1 | p1 2-3: open r x 1`. Without
+ * times, the n-th transactions of all processes overlap, and end before the next ones begin.
+ */
+export const fromProcesses = (text: string): ReadonlyArray<Transaction> => {
+  const rounds = new Map<number, number>()
+  return text.split(" | ").map((part) => {
+    const [, process, call, end, body] = /^p(\d+)(?: (\d+)-(\d+))?: (.*)$/.exec(part)!
+    const client = Number(process)
+    rounds.set(client, (rounds.get(client) ?? 0) + 1)
+    const start = 100 * rounds.get(client)! + client
+    const transaction = fromNotation(body!)[0]!
+    const returned = transaction.return === null ? null : Number(end ?? start + 50)
+    return { ...transaction, client, call: Number(call ?? start), return: returned }
+  })
+}
+
 const operation = (text: string): MicroOperation => {
   const [name, key, ...value] = text.split(" ")
   const json = value.join(" ").replace("nil", "null").replaceAll(/(?<=\d) /g, ",")

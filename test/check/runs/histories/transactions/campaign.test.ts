@@ -16,14 +16,20 @@ test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "append", casual: true },
   { workload: "register", casual: true }
 ])("%j: every level is decided as by brute force", (variant) => {
-  const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 400, seed: 1 })
+  const { disagreement, histories, illegal, ok } = campaign({ ...variant, lagging: false, histories: 400, seed: 1 })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(4 * histories)
   expect(illegal).toBeGreaterThan(histories / 2)
 })
 
 test("register histories with more transactions are decided as by brute force", () => {
-  const { disagreement, illegal, ok } = campaign({ workload: "register", histories: 100, seed: 3, transactions: 7 })
+  const { disagreement, illegal, ok } = campaign({
+    workload: "register",
+    lagging: false,
+    histories: 100,
+    seed: 3,
+    transactions: 7
+  })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(300)
   expect(illegal).toBeGreaterThan(100)

@@ -5,6 +5,7 @@ import { anomalyLines } from "../../../../../check/tools/transactions/explain/an
 import type { ExplainedAnomaly } from "../../../../../check/tools/transactions/explain/explain.ts"
 import type { MicroOperation, Transaction } from "../../../../../check/tools/transactions/input/Transaction.ts"
 import { holds } from "../../../../../check/runs/histories/transactions/bruteForce.ts"
+import { isMissedWrite } from "../../../../../check/runs/histories/transactions/names.ts"
 
 type History = ReadonlyArray<Transaction>
 
@@ -26,6 +27,20 @@ type Statement = readonly [pattern: string, isTrue: (...groups: ReadonlyArray<st
 const T = "(T\\d+)"
 const WROTE = "(?:wrote|appended)"
 const READ = `${T} read (\\w+) as (\\[[^\\]]*\\]|\\w+)`
+
+/** The sentences that make one transaction a cause of another. */
+const CAUSES = [
+  /^(?<to>T\d+) read \w+ as .+, and (?<from>T\d+) (?:wrote|appended) the \w+$/,
+  /^(?<from>T\d+) had ended before (?<to>T\d+) began$/,
+  /^process \w+ had ended (?<from>T\d+) before it began (?<to>T\d+)$/
+]
+
+/** Do the sentences form a path of causes between the two transactions? Other patterns test each sentence. */
+const leadsFrom = (cause: string, [first, ...rest]: ReadonlyArray<string>, effect: string): boolean => {
+  if (first === undefined) return cause === effect
+  const step = CAUSES.map((pattern) => pattern.exec(first)?.groups).find((groups) => groups !== undefined)
+  return step?.["from"] === cause && leadsFrom(step["to"]!, rest, effect)
+}
 
 const statementsAbout = (
   history: History,
@@ -105,6 +120,11 @@ const statementsAbout = (
       `${T} and ${T} both (?:wrote|appended to) (\\w+)`,
       (t, u, key) => [t, u].every((name) => named(name).operations.some(([f, k]) => f !== "r" && k === key))
     ],
+    [
+      `${T} must see ${T}, since (.+?); yet ${T} read (\\w+) as \\w+, which ${T} wrote, and not the \\w+ that ${T}`,
+      (t, u, reasons, reader, _key, source, hidden) =>
+        reader === t && hidden === u && source !== u && leadsFrom(u, reasons.split("; "), t)
+    ],
     [`${T} had ended before ${T} began`, ended],
     [
       `process (\\w+) had ended ${T} before it began ${T}`,
@@ -156,11 +176,13 @@ export const auditExplanation = (
       return `${name} is misquoted`
     }
   }
+  if (text.split(" must see ").length !== text.split("; yet ").length) return "a read must see a writer for no reason"
   for (const [pattern, isTrue] of statementsAbout(history, named, init)) {
     for (const [statement, ...groups] of text.matchAll(new RegExp(pattern, "gm"))) {
       if (!isTrue(...groups)) return `false: ${statement}`
     }
   }
+  if (isMissedWrite(anomaly.name) && (anomaly.isOneOfMany || text.includes("(assumed)"))) return "an order is assumed"
   // The assumed order of two appends that no read contains may be ruled out by any other transaction.
   if (anomaly.isOneOfMany && text.includes("append")) return undefined
   return holds(breaks, citedPart(history, anomaly), init) ? `the cited operations satisfy ${breaks}` : undefined

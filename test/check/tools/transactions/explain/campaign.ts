@@ -7,7 +7,7 @@
  */
 import { parseArgs } from "node:util"
 import { anomalyLines } from "../../../../../check/tools/transactions/explain/anomalyText.ts"
-import { levels } from "../../../../../check/tools/transactions/history/levels.ts"
+import { isOfVisibility, levels } from "../../../../../check/tools/transactions/history/levels.ts"
 import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
@@ -21,14 +21,23 @@ export interface ExplanationsReport {
   readonly failure?: string
 }
 
-export const explanationsCampaign = (histories: number, seed: number): ExplanationsReport => {
+/** With `lagging`, the histories and levels are those between read committed and snapshot isolation. */
+export const explanationsCampaign = (histories: number, seed: number, lagging: boolean = false): ExplanationsReport => {
   const random = new Random(seed)
   const counts = { explanations: 0, assuming: 0 }
   for (let n = 0; n < histories; n++) {
     const workload = random.of(["append", "register"] as const)
     const init = workload === "register" && random.percent(30) ? 0 : null
-    const history = randomTransactions(random, workload, 3 + random.below(5), { init, repeats: random.percent(20) })
-    const level = random.percent(50) ? levels[0]! : random.of(levels)
+    const history = randomTransactions(random, workload, 3 + random.below(5), {
+      init,
+      repeats: random.percent(20),
+      lagging
+    })
+    const level = lagging
+      ? random.of(levels.filter(isOfVisibility))
+      : random.percent(50)
+      ? levels[0]!
+      : random.of(levels)
     for (const anomaly of verifyTransactions(transactionsOf(history, init), level).anomalies) {
       counts.explanations++
       if (anomaly.isOneOfMany && anomaly.alternative === undefined) counts.assuming++
@@ -43,9 +52,13 @@ export const explanationsCampaign = (histories: number, seed: number): Explanati
 
 if (import.meta.main) {
   const { values } = parseArgs({
-    options: { histories: { type: "string", default: "100000" }, seed: { type: "string", default: "1" } }
+    options: {
+      histories: { type: "string", default: "100000" },
+      seed: { type: "string", default: "1" },
+      lagging: { type: "boolean", default: false }
+    }
   })
-  const { failure, ...counts } = explanationsCampaign(Number(values.histories), Number(values.seed))
+  const { failure, ...counts } = explanationsCampaign(Number(values.histories), Number(values.seed), values.lagging)
   console.log(failure ?? JSON.stringify(counts))
   if (failure !== undefined) process.exitCode = 1
 }

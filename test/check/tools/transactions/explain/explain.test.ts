@@ -145,6 +145,21 @@ describe("against brute force", () => {
     expect(assuming).toBeLessThan(explanations / 100)
   })
 
+  test("explanations of missed writes are true and sufficient, and none needs an assumption", () => {
+    const { assuming, explanations, failure } = explanationsCampaign(700, 1, true)
+    expect(failure).toBeUndefined()
+    expect(explanations).toBeGreaterThan(150)
+    expect(assuming).toBe(0)
+  })
+
+  test("the audit detects a gap in the path from a cause to its reader", () => {
+    const history = fromNotation("w x 1\nr x 1, w x 2\nr x 2, w y 1\nr y 1, r x 1")
+    const anomaly = verifyTransactions(history, "causal-cerone").anomalies[0]!
+    expect(auditExplanation(history, anomaly)).toBeUndefined()
+    const altered = JSON.parse(JSON.stringify(anomaly).replace(/since [^;]+; /, "since ")) as typeof anomaly
+    expect(auditExplanation(history, altered)).toMatch(/^false: T\d must see/)
+  })
+
   test("the audit detects a false step and a missing witness", () => {
     const history = fromNotation("r x 1, r y nil\nw x 1, w y 2")
     const [anomaly] = verifyTransactions(history).anomalies
