@@ -47,7 +47,7 @@ describe("dependency cycles", () => {
     ["G1c", "none", "w x 1, r y 1\nr x 1, w y 1"],
     ["G-single", "read-committed", "append x 1, append y 1\nr x [1], r y []"],
     ["G-single", "read-committed", "w x 1, w y 1\nr x 1, r y nil"],
-    ["G-nonadjacent", "read-committed", "append x 1\nr x [1], r y []\nappend y 1\nr y [1], r x []"],
+    ["G-nonadjacent", "read-atomic", "append x 1\nr x [1], r y []\nappend y 1\nr y [1], r x []"],
     ["G2-item", "snapshot-isolation", "r x [], append y 1\nr y [], append x 1"],
     ["G2-item", "snapshot-isolation", "r x nil, w y 1\nr y nil, w x 1"],
     ["G-single-realtime", "serializable", "append x 1\n> r x []"],
@@ -62,7 +62,7 @@ describe("dependency cycles", () => {
     for (
       const history of ["append x 0\nr x [0], append x 1\nr x [0], append x 2", "w x 0\nr x 0, w x 1\nr x 0, w x 2"]
     ) {
-      expect(found(history)).toBe("read-committed lost-update")
+      expect(found(history)).toBe("read-atomic lost-update")
     }
   })
 
@@ -87,7 +87,7 @@ describe("reads that no order of transactions explains", () => {
     ["future-read", "none", "r x [1], append x 1"],
     ["internal", "none", "append x 1, r x []"],
     ["internal", "none", "w x 1, r x nil"],
-    ["internal", "read-committed", "append x 1\nr x [], r x [1]"]
+    ["internal", "monotonic-atomic-view", "append x 1\nr x [], r x [1]"]
   ])("%s is found, and the strongest level that holds is %s", (name, strongest, history) => {
     expect(found(history)).toBe(`${strongest} ${name}`)
   })
@@ -206,7 +206,13 @@ test("a weak level is decided although no time is left for stronger ones, which 
   expect(judge(placement, [], "read-committed", { deadline: Infinity, memory: Infinity, spare: 1 })).toMatchObject({
     verdict: "ok",
     strongest: "read-committed",
-    undecidedLevels: ["strict-serializable", "serializable", "snapshot-isolation"]
+    undecidedLevels: [
+      "strict-serializable",
+      "serializable",
+      "snapshot-isolation",
+      "read-atomic",
+      "monotonic-atomic-view"
+    ]
   })
 })
 
@@ -233,9 +239,9 @@ test("a cycle is reported with its transactions, its keys, and the reason for ea
 
 describe("an anomaly late in a long history", () => {
   const strongest: Readonly<Record<string, Level | undefined>> = {
-    "lost-update": "read-committed",
+    "lost-update": "read-atomic",
     "G-single": "read-committed",
-    "G-nonadjacent": "read-committed",
+    "G-nonadjacent": "read-atomic",
     "G2-item": "snapshot-isolation",
     "G-single-realtime": "serializable",
     "G1c-realtime": "serializable"

@@ -43,7 +43,7 @@ test("an assumed order of writes is one that read committed allows", () => {
   const padding = Array.from({ length: 200 }, (_, n) => `, w k${n} 1`).join("")
   const history = fromNotation(`w x 1, w y 1${padding}\nw y 2\nr x 1, r y 2\nw x 2, r y 1\nw x 3, r y 1`)
   const { anomalies, strongest } = verifyTransactions(history, "snapshot-isolation")
-  expect(strongest).toBe("read-committed")
+  expect(strongest).toBe("read-atomic")
   expect(anomalies).toMatchObject([{ name: "G-nonadjacent", meaning: "a cycle in every order of the writes" }])
   expect(anomalies[0]!.steps.map(({ kind }) => kind)).toContain("rw")
   expect(auditExplanation(history, anomalies[0]!)).toBeUndefined()
