@@ -301,6 +301,9 @@ no verdict. These files are skipped, and --json lists them under "skipped": othe
 traces, the server logs of \`lockstep nemesis --data\`, and all other files beside or below a run's
 test.jepsen or test.fressian.
 
+--level causal is strong-session-causal. The read committed of Plume and AWDIT is
+strong-session-monotonic-atomic-view, and their read atomic is strong-session-read-atomic.
+
 See docs/check/history-formats.md and docs/check/isolation.md.`,
 
   record: `

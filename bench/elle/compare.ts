@@ -67,7 +67,7 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
     }
   }
   const row = (title: string, cells: ReadonlyArray<number | string>) =>
-    console.log(`${title.padEnd(32)}${cells.map((cell) => String(cell).padStart(20)).join("")}`)
+    console.log(`${title.padEnd(32)}${cells.map((cell) => String(cell).padStart(23)).join("")}`)
   row(`${workload}: ${histories} histories`, mainLevels)
   const sorted = [...outcomes].sort(([a], [b]) => order(a) - order(b))
   for (const [outcome, { counts }] of sorted) row(outcome, mainLevels.map((level) => counts.get(level) ?? 0))

@@ -8,11 +8,13 @@
          '[elle.rw-register :as register]
          '[jepsen.history :as history])
 
-;; Of registers Elle infers as much as each level allows.
+;; The levels are `mainLevels`, in their order. Of registers Elle infers as much as each level allows.
 (def levels
   [[:strict-serializable {:wfr-keys? true :linearizable-keys? true}]
    [:serializable {:wfr-keys? true}]
    [:snapshot-isolation {:wfr-keys? true}]
+   [:read-atomic {}]
+   [:monotonic-atomic-view {}]
    [:read-committed {}]])
 
 (defn forms [file]
