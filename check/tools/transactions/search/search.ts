@@ -42,9 +42,15 @@ type Suspects = () => ReadonlySet<number> | undefined
 export const searchRegisters = (
   placement: Placement,
   rung: Rung,
-  replayed: Replayed = replay(placement, rung.time),
+  known?: Replayed,
   suspects?: Suspects
 ): Refutation | "ok" => {
+  // Without times, the replay is a long search itself.
+  const suspected = known === undefined && !placement.history.hasRealTime
+    ? searchSuspects(placement, rung, suspects)
+    : "ok"
+  if (suspected !== "ok") return suspected
+  const replayed = known ?? replay(placement, rung.time)
   if (replayed === "ok") return "ok"
   const found = replayed === "unknown" ? "ok" : searchAmong(placement, replayed, rung)
   return found === "ok" ? search(placement, rung, suspects) : found
@@ -60,8 +66,7 @@ export const search = (placement: Placement, rung: Rung, suspects?: Suspects): R
   const verify = (chains: Chains) => cycleFor(placement, concluded(placement, chains), rung)
   const commits = history.timestamps?.commits
   if (commits !== undefined && verify(sorted(placement, known, loose, (t) => commits[t]!)) === "ok") return "ok"
-  const some = suspects?.()
-  const suspected = some === undefined ? "ok" : searchAmong(placement, some, rung)
+  const suspected = searchSuspects(placement, rung, suspects)
   if (suspected !== "ok") return suspected
 
   const { chains, core, isFound } = orderOf(placement, known, loose, rung)
@@ -126,6 +131,11 @@ const sorted = (
     }
   }
   return all
+}
+
+const searchSuspects = (placement: Placement, rung: Rung, suspects: Suspects | undefined): Refutation | "ok" => {
+  const some = suspects?.()
+  return some === undefined ? "ok" : searchAmong(placement, some, rung)
 }
 
 /** Searches committed transactions as a history of their own, if that is a smaller one. Its cycles are violations. */
