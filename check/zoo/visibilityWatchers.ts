@@ -24,8 +24,8 @@ export const visibilityWatchers: ReadonlyArray<Watcher> = [
   ]),
   bug("WV2", "a read after an own append observes nothing", "random, lists", [
     "visibility/Accesses",
-    "isList || makerOf(",
-    "isList && makerOf(placement, versions[i]!) !== t || makerOf("
+    "!isList && sources[r] === t",
+    "sources[r] === t"
   ]),
   bug("WV3", "the order of appends counts as a cause", "random, lists", [
     "visibility/causes",

@@ -17,6 +17,8 @@ export interface Accesses {
   readonly reads: ByTransaction
   /** A transaction's last write of each key. */
   readonly writes: ByTransaction
+  /** For each of the reads, the transaction that made its version, or NONE. */
+  readonly sources: Int32Array
 }
 
 export const accessesOf = (placement: Placement): Accesses => {
@@ -28,6 +30,7 @@ export const accessesOf = (placement: Placement): Accesses => {
     operations: new Int32Array(kinds.length),
     keys: new Int32Array(kinds.length)
   })) as [ByTransaction, ByTransaction]
+  const sources = new Int32Array(kinds.length)
   for (let t = 0, r = 0, w = 0; t < history.length; t++) {
     patience.spend()
     for (let i = history.starts.at(t), end = committed[t] === 1 ? history.endOf(t) : 0; i < end; i++) {
@@ -35,7 +38,9 @@ export const accessesOf = (placement: Placement): Accesses => {
         if (isPassing[i] === 1) continue
         writes.operations[w] = i
         writes.keys[w++] = keys[i]!
-      } else if (versions[i] !== NONE && (isList || makerOf(placement, versions[i]!) !== t)) {
+      } else if (versions[i] !== NONE) {
+        sources[r] = makerOf(placement, versions[i]!)
+        if (!isList && sources[r] === t) continue
         reads.operations[r] = i
         reads.keys[r++] = keys[i]!
       }
@@ -43,5 +48,5 @@ export const accessesOf = (placement: Placement): Accesses => {
     reads.starts[t + 1] = r
     writes.starts[t + 1] = w
   }
-  return { reads, writes }
+  return { reads, sources, writes }
 }

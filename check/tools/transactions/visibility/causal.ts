@@ -4,7 +4,6 @@
 import { WW } from "../graph/Dependencies.ts"
 import { digraph } from "../graph/Digraph.ts"
 import type { Digraph } from "../graph/Digraph.ts"
-import { makerOf } from "../graph/Placement.ts"
 import type { Placement } from "../graph/Placement.ts"
 import { NONE } from "../history/Versions.ts"
 import type { Accesses } from "./Accesses.ts"
@@ -130,13 +129,13 @@ const testWriters = (round: Round, ends: Int32Array, obligations: Obligations): 
 
 /** Bit `b` stands for writer `b` of the block: in `seen` for the nodes that it causes, and in `writing` for its keys. */
 const testBlock = (
-  { accesses: { reads, writes }, causes: { starts, targets }, order, placement, places }: Round,
+  { accesses: { reads, sources, writes }, causes: { starts, targets }, order, placement, places }: Round,
   block: ReadonlyArray<number>,
   end: number,
   { seen, writing }: { readonly seen: Int32Array; readonly writing: Int32Array },
   obligations: Obligations
 ): void => {
-  const { history: { length, workload }, patience, versions } = placement
+  const { history: { length, workload }, patience } = placement
   const isList = workload === "append"
   const first = places[block[0]!]!
   const indexes: Array<Map<number, number>> = []
@@ -165,7 +164,7 @@ const testBlock = (
       for (let hits = bits & writing[reads.keys[r]!]!; hits !== 0;) {
         const b = 31 - Math.clz32(hits)
         hits ^= 1 << b
-        const source = makerOf(placement, versions[reads.operations[r]!]!)
+        const source = sources[r]!
         if (!isList && source !== NONE && places[source]! >= places[block[b]!]!) break
         obligations.add(reads.operations[r]!, writeOf(b, reads.keys[r]!))
       }

@@ -15,16 +15,15 @@ import type { Accesses } from "./Accesses.ts"
  * The graph with an edge from each effect to its cause. Its nodes are the transactions, then the barriers of real time,
  * and then the versions of lists: one edge to a version stands for edges to the writers of all its elements.
  */
-export const causesOf = (placement: Placement, { reads }: Accesses, time: Time): Digraph => {
+export const causesOf = (placement: Placement, { reads, sources }: Accesses, time: Time): Digraph => {
   const { chains, firstUnseen, history: { length, workload }, versions } = placement
   const lists = time === "all" ? 2 * length + 1 : length
   const isList = workload === "append"
   return digraph(lists + (isList ? firstUnseen : 0), (emit) => {
     for (let t = 0; t < length; t++) {
       for (let r = reads.starts[t]!; r < reads.starts[t + 1]!; r++) {
-        let version = versions[reads.operations[r]!]!
-        while (makerOf(placement, version) === t) version = chains.before[version]!
-        const writer = makerOf(placement, version)
+        let [version, writer] = [versions[reads.operations[r]!]!, sources[r]!]
+        while (writer === t) writer = makerOf(placement, version = chains.before[version]!)
         if (writer !== NONE) emit(t, isList ? lists + version : writer, WR)
       }
     }

@@ -15,7 +15,7 @@ const FEW_KEYS = 16
  */
 export const seeObserved = (
   placement: Placement,
-  { reads, writes }: Accesses,
+  { reads, sources, writes }: Accesses,
   isAtomic: boolean,
   obligations: Obligations
 ): void => {
@@ -65,7 +65,7 @@ export const seeObserved = (
       // A read of a list observes the writers of all its elements.
       for (let v = version; v !== NONE && walkers[v] !== t; v = chains.before[v]!) {
         walkers[v] = t
-        const writer = makerOf(placement, v)
+        const writer = v === version ? sources[r]! : makerOf(placement, v)
         if (writer === NONE || writer === t || observers[writer] === t) continue
         observers[writer] = t
         observe(t, writer)
@@ -105,7 +105,11 @@ export const seeOwnProcess = (
 }
 
 /** A read must see the writers that had completed before its transaction was invoked. */
-export const seeCompleted = (placement: Placement, { reads, writes }: Accesses, obligations: Obligations): void => {
+export const seeCompleted = (
+  placement: Placement,
+  { reads, sources, writes }: Accesses,
+  obligations: Obligations
+): void => {
   const { chains, history, owners, patience, versions } = placement
   const { calls, outcomes, returns } = history
   const endings = history.endings()
@@ -125,7 +129,7 @@ export const seeCompleted = (placement: Placement, { reads, writes }: Accesses, 
     }
     for (let r = reads.starts[t]!; r < reads.starts[t + 1]!; r++) {
       const read = reads.operations[r]!
-      const source = makerOf(placement, versions[read]!)
+      const source = sources[r]!
       for (let write = latest[reads.keys[r]!]!; write !== covered[versions[read]!]; write = earlier[write]!) {
         patience.spend()
         // Real time puts this writer and the remaining ones before the source anyway.
