@@ -1,24 +1,17 @@
 // Suppose that `take` may return any seat, and its reply is lost. Several next states are then possible, and the model's
 // state is the set of them. So the searches still see one next state for each step, and need not know of choices.
 import { alternatives, stateText } from "../history/describe.ts"
-import { haveSameOrder, isObject } from "../history/keyOrder.ts"
+import { haveSameOrder } from "../history/keyOrder.ts"
 import type { Model } from "../history/Model.ts"
 import type { Comparison } from "../history/programs.ts"
+import { isSet, MEMBERS, membersOf } from "../history/possibleStates.ts"
 import { States } from "../procedures/States.ts"
 import { mustFit, spend } from "../procedures/work.ts"
-
-/** The only field of a set. A set is JSON if its members are, and has at least two. */
-export const MEMBERS = "$lockstep.oneOf"
 
 /** Adding a state to a set costs a unit of work for so many bytes of it. */
 const BYTES_PER_WORK = 8
 /** So many members of a set are described. */
 const DESCRIBED = 2
-
-export const isSet = (state: unknown): boolean => isObject(state) && state[MEMBERS] !== undefined
-
-export const membersOf = <State>(state: State): ReadonlyArray<State> =>
-  isSet(state) ? state[MEMBERS as never] as ReadonlyArray<State> : [state]
 
 /** Collects the possible next states of one step. */
 export class NextStates<State> {
