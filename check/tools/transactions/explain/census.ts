@@ -47,11 +47,12 @@ export const censusOf = (placement: Placement, result: TransactionsResult, memor
   const census: Census = { tallies: new Map(), gaps: [] }
   const { level } = result
   const isDone = inTime(() => {
+    // All that can be counted at these levels is a wrong read, or violates read committed.
+    if (isOfVisibility(level) && result.anomalies.every((found) => "steps" in found && isOfVisibility(found.breaks)))
+      return true
     const faults = allFaultsIn(placement)
     const isDirty = !includes(level, "read-committed")
     if (!isDirty) countFaults(census, placement, faults, level)
-    // The cycles that can be counted below snapshot isolation violate read committed.
-    if (isOfVisibility(level) && result.anomalies.every(({ breaks }) => isOfVisibility(breaks))) return true
     const shortage = shortageOf(placement.history, DRAWN, memory)
     if (shortage !== undefined) return census.gaps.push(`cycles were not counted: ${shortage}`)
     const clean = isDirty || census.tallies.has("G1a") ? withoutDirtyElements(placement, isDirty) : placement

@@ -59,5 +59,15 @@ export const visibilityArgument = (placement: Placement, { breaks, name, steps: 
   const [first] = found
   const steps = isObliged(first!) && first.kind !== WW ? [...pathOf(first), first] : joined(found)
   const claims = steps.map(claimOf).map((claim) => claim !== undefined && isTrue(history, claim) ? claim : undefined)
-  return { name, isOpen: false, steps, claims, evidence: new Evidence(placement, breaks) }
+  // The decision on the level without that order may have run out of time.
+  const needsTime = claims.flatMap((claim) => claim?.is === "superseded" ? claim.path : [claim]).some((claim) =>
+    claim?.is === "ended"
+  )
+  return {
+    name: needsTime ? name : name.replace(/-(?:process|realtime)$/, ""),
+    isOpen: false,
+    steps,
+    claims,
+    evidence: new Evidence(placement, breaks)
+  }
 }

@@ -21,7 +21,13 @@ export interface Accesses {
   readonly sources: Int32Array
 }
 
-export const accessesOf = (placement: Placement): Accesses => {
+/** A check decides several levels, each with its own copy of the placement. */
+const known = new WeakMap<Placement["versions"], Accesses>()
+
+export const accessesOf = (placement: Placement): Accesses =>
+  known.getOrInsertComputed(placement.versions, () => collect(placement))
+
+const collect = (placement: Placement): Accesses => {
   const { committed, history, isPassing, patience, versions } = placement
   const [kinds, keys] = [history.kinds.whole(), history.keys.whole()]
   const isList = history.workload === "append"

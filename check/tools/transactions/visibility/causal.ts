@@ -41,24 +41,33 @@ export const seeCauses = (
   }
 }
 
-/** The transactions by completion. Without times, they go by the longest path of reads and processes that leads to each. */
+/** The transactions by completion, or else by logical time. */
 const likelyOrder = (placement: Placement, causes: Digraph): Int32Array => {
-  const { history, patience } = placement
-  const { hasRealTime, length } = history
-  const times = hasRealTime ? history.returns.whole() : new Int32Array(causes.size)
-  if (!hasRealTime) {
-    const sessions = digraph(length, (emit) => emitFollowed(placement, "processes", emit))
-    for (const node of sortAfter(causes, sessions, history.returns.whole().keys(), patience).order) {
-      for (const { starts, targets } of node < length ? [causes, sessions] : [causes]) {
-        for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
-          times[node] = Math.max(times[node]!, times[targets[edge]!]! + 1)
-      }
-    }
-  }
+  const { hasRealTime, length, returns } = placement.history
+  const times = hasRealTime ? returns.whole() : logicalTimes(placement, causes)
   // The graph from each time to its transactions is a counting sort.
   return digraph(times.reduce((a, b) => Math.max(a, b), 0) + 1, (emit) => {
     for (let t = 0; t < length; t++) emit(times[t]!, t, WW)
   }).targets
+}
+
+/** A node's time grows with the longest path of reads and processes that leads to it, and falls with the longest from it. */
+const logicalTimes = (placement: Placement, causes: Digraph): Int32Array => {
+  const { history: { length, returns }, patience } = placement
+  const sessions = digraph(length, (emit) => emitFollowed(placement, "processes", emit))
+  const { order } = sortAfter(causes, sessions, returns.whole().keys(), patience)
+  const eachCause = (node: number, visit: (node: number, cause: number) => void): void => {
+    for (let edge = causes.starts[node]!; edge < causes.starts[node + 1]!; edge++) visit(node, causes.targets[edge]!)
+    if (node < length && sessions.starts[node]! < sessions.starts[node + 1]!)
+      visit(node, sessions.targets[sessions.starts[node]!]!)
+  }
+  const [past, future] = [new Int32Array(causes.size), new Int32Array(causes.size)]
+  const forwards = (node: number, cause: number): number => past[node] = Math.max(past[node]!, past[cause]! + 1)
+  const backwards = (node: number, cause: number): number => future[cause] = Math.max(future[cause]!, future[node]! + 1)
+  for (const node of order) eachCause(node, forwards)
+  for (const node of order.toReversed()) eachCause(node, backwards)
+  const longest = future.reduce((a, b) => Math.max(a, b), 0)
+  return past.map((steps, node) => steps + longest - future[node]!)
 }
 
 /** An order in which each node follows its causes, and the place of each node in it. */

@@ -20,6 +20,7 @@ export const seeObserved = (
   obligations: Obligations
 ): void => {
   const { chains, history, patience, versions, writers } = placement
+  const isList = history.workload === "append"
   /** For each key, the current transaction's next read of it; and for each read, the one after it. */
   const nextRead = new Int32Array(history.keyCount).fill(NONE)
   const following = new Int32Array(reads.starts[history.length]!)
@@ -30,12 +31,15 @@ export const seeObserved = (
 
   /** Walks the smaller of the two sets of keys, because one transaction may load the whole database. */
   const observe = (t: number, writer: number): void => {
+    if (writer === NONE || writer === t || observers[writer] === t) return
+    observers[writer] = t
     const [from, to] = [writes.starts[writer]!, writes.starts[writer + 1]!]
     if (to - from <= FEW_KEYS + reads.starts[t + 1]! - reads.starts[t]!) {
       for (let w = from; w < to; w++) {
         patience.spend()
         const r = nextRead[writes.keys[w]!]!
-        if (r !== NONE) obligations.add(reads.operations[r]!, writes.operations[w]!)
+        if (r !== NONE && (isList || sources[r] !== writer))
+          obligations.add(reads.operations[r]!, writes.operations[w]!)
       }
       return
     }
@@ -62,13 +66,12 @@ export const seeObserved = (
       if (!isAtomic) nextRead[reads.keys[r]!] = following[r]!
       if (following[r] !== NONE && writers[version] !== NONE)
         obligations.add(reads.operations[following[r]!]!, writers[version]!)
+      observe(t, sources[r]!)
+      if (!isList) continue
       // A read of a list observes the writers of all its elements.
       for (let v = version; v !== NONE && walkers[v] !== t; v = chains.before[v]!) {
         walkers[v] = t
-        const writer = v === version ? sources[r]! : makerOf(placement, v)
-        if (writer === NONE || writer === t || observers[writer] === t) continue
-        observers[writer] = t
-        observe(t, writer)
+        observe(t, makerOf(placement, v))
       }
     }
     for (let r = first; r < end; r++) nextRead[reads.keys[r]!] = NONE
