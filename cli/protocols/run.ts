@@ -6,6 +6,7 @@ import { lstatSync, writeFileSync } from "node:fs"
 import { printable } from "../../check/tools/pages/text.ts"
 import { countsText, itfTrace, jsonOf, pageOf, textOf } from "../../check/tools/protocol/finding/index.ts"
 import type { Finding } from "../../check/tools/protocol/finding/index.ts"
+import { installCommands } from "../../check/tools/protocol/spec/community.ts"
 import { claimReports } from "../common/claimReports.ts"
 import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
 import { exitCodeOf } from "../common/exitCodeOf.ts"
@@ -37,7 +38,9 @@ const outcomeOf = Effect.fnUntraced(function*(task: Task, limits: TaskLimits) {
   if (wasInterrupted) return yield* interrupted
   if (outcome.kind === "defect") return yield* Effect.die(outcome.error)
   if (outcome.finding?.behaviour?.length) yield* Console.error(textOf(outcome.finding))
-  return yield* (outcome.kind === "badInput" ? badInput : missingTool)(oneLine(outcome.message))
+  // Commands to paste keep their lines.
+  const message = outcome.message.split(installCommands).map(oneLine).join(installCommands)
+  return yield* (outcome.kind === "badInput" ? badInput : missingTool)(message)
 })
 
 const limitsOf = Effect.fnUntraced(function*({ maxStates, memory, timeout }: FindingFlags) {

@@ -30,6 +30,7 @@ const wording: ReadonlyArray<string> = [
   "check/tools/protocol/finding/page.ts",
   "check/tools/protocol/finding/text.ts",
   "check/tools/protocol/spec/causes.ts",
+  "check/tools/protocol/spec/community.ts",
   "check/tools/protocol/spec/conjunct.ts",
   "check/tools/protocol/spec/requireSpec.ts",
   "check/tools/protocol/spec/Sources.ts",

@@ -1,7 +1,6 @@
 // Why a search that found no violation may still prove nothing, and what limits the meaning of one that does.
 import { dirname, join } from "node:path"
 import type { TlcReport } from "../../tlc/Report.ts"
-import { placeholders } from "../spec/causes.ts"
 import { assigned, doubtsAbout } from "../spec/hazards.ts"
 import { isFile } from "../spec/readable.ts"
 import { names } from "../spec/Model.ts"
@@ -29,7 +28,6 @@ export function limitsOf({ collision = 0 }: TlcReport, model: Model): ReadonlyAr
   const replaced = assigned(model).filter((name) => definitions.has(name) || infinite.has(name))
   const inJava = [...readable.files].filter(([name, file]) => isFile(join(dirname(file), `${name}.class`)))
   return [
-    ...new Set(placeholders(readable).map(({ name }) => `The sources of ${name} read and write no file.`)),
     ...note(names(model, /CONSTRAINT/), (listed) => `The search stayed within the constraint ${listed}.`),
     ...note(
       names(model, /^SYMMETRY$/),

@@ -7,6 +7,7 @@ import { failedStart } from "../../tlc/javaVersion.ts"
 import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
 import { explained, faultAdvice } from "./causes.ts"
+import { requireCommunityClasses } from "./community.ts"
 import { EvaluationError } from "./errors.ts"
 import type { Warned } from "./hazards.ts"
 import { jarOf } from "./jarOf.ts"
@@ -126,6 +127,7 @@ export class Session {
     this.readable = await translated(this.readable, directory, { jar: () => jarOf(jar, signal), signal })
     this.sources = new Sources(this.readable)
     this.model = modelOf(this.readable, directory, this.config, nil)
+    await requireCommunityClasses(this.model, () => jarOf(jar, signal))
     signal.throwIfAborted()
     const onMessages = (text: string): void => {
       if (this.messages.length < mostMessages) this.messages += text

@@ -1,7 +1,6 @@
 // Where the steps and properties that TLC evaluates are not what a module means, and TLC's warnings. They concern every
 // tool that reads a module.
 import type { TlcReport } from "../../tlc/Report.ts"
-import { placeholders } from "./causes.ts"
 import { names } from "./Model.ts"
 import type { Model } from "./Model.ts"
 import { oneLine } from "./Sources.ts"
@@ -61,10 +60,7 @@ export const doubtAboutPredicate = (property: string): Doubt => ({
 export function doubtsAbout(warned: Warned, model: Model): ReadonlyArray<Doubt> {
   const doubt = (cause: string | undefined, lacksSteps: boolean, reason: (cause: string) => string) =>
     cause === undefined ? [] : [{ reason: reason(cause), lacksSteps }]
-  // The other placeholders write nothing or fail when they are evaluated. A statistical test would always pass.
-  const placeholder = placeholders(model.readable).find(({ name }) => name === "Statistics")
   return [
-    ...doubt(placeholder?.cause, false, (cause) => cause),
     ...doubt(warned.graveWarning, false, (warning) => `TLC warns: ${oneLine(warning, longestWarning)}`),
     ...doubt(
       randomOperator(model),

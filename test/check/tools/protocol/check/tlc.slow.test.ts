@@ -191,7 +191,7 @@ describe.skipIf(!hasJava)("with Java", () => {
       [counter("A == x ∈ {1}"), steps, /^M.tla:6: .*Unicode.*newer TLC/],
       [counter("A == IsLemma", "Naturals, TLAPS"), steps, /^M.tla:6: Unknown operator.*proof library TLAPS/],
       [counter("", "Naturals, Mine"), steps, /^M.tla:2: Mine.tla was not found/],
-      [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*--library/],
+      [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*\n *curl /],
       [counter("CONSTANT K"), steps, /^M.tla:6: The constant parameter K is not assigned/],
       [counter(), `${steps}CONSTANT N = = 3`, /^M.cfg:3: It was expecting/],
       [counter("CONSTANT N"), `${steps}CONSTANT N = -1`, /^M.cfg:3: a value here is .* N <- Name$/],
@@ -214,26 +214,16 @@ describe.skipIf(!hasJava)("with Java", () => {
     expect(await refusal({ "M.tla": module, "M.cfg": config })).toMatch(expected)
   })
 
-  test("a community module that works only in Java gives no pass from its placeholders", async () => {
-    const files = {
-      "Statistics.tla": "---- MODULE Statistics ----\nFits(n) == TRUE\nMean == CHOOSE n : TRUE\n====",
-      "tlc2/overrides/Statistics.java": "",
-      "M.cfg": steps
-    }
-    expect(await run({ ...files, "M.tla": counter("ASSUME Fits(1)", "Naturals, Statistics") }))
-      .toMatchObject({ verdict: "undecided", title: expect.stringContaining("Statistics is a community module") })
-    expect(await refusal({ ...files, "M.tla": counter("ASSUME Mean = 1", "Naturals, Statistics") }))
-      .toMatch(/^M.tla:2: Statistics is a community module in Java/)
-    const module = counter("CONSTANT K", "Naturals, Statistics")
-    const substituted = { "M.tla": module, "M.cfg": `${steps}CONSTANT K <- Mean` }
-    expect(await refusal({ ...files, ...substituted })).toMatch(/^M.tla:2: Statistics is a community module in Java/)
+  test("the sources of a community module give no verdict in place of its Java class", async () => {
+    const library = [write({ "Statistics.tla": "---- MODULE Statistics ----\nChiSquare(a, b, c) == TRUE\n====" })]
+    const files = { "M.tla": counter("ASSUME ChiSquare(1, 2, 3)", "Naturals, Statistics"), "M.cfg": steps }
+    expect(await refusal(files, { library })).toMatch(/^M.tla:2: ChiSquare of the community module Statistics /)
   })
 
-  test("a community module's operator that TLC cannot enumerate is traced to its missing Java class", async () => {
-    const Graphs = "---- MODULE Graphs ----\nEXTENDS Naturals\nAny(n) == \\E k \\in Nat : k = n\n===="
-    const files = { "Graphs.tla": Graphs, "tlc2/overrides/Graphs.java": "", "M.cfg": `${steps}INVARIANT Safe` }
-    expect(await refusal({ ...files, "M.tla": counter("Safe == Any(x)", "Graphs") }))
-      .toMatch(/^Graphs.tla:3: .*Java class needs a newer TLC/)
+  test("a long path does not cut off the commands that install the community modules", async () => {
+    const directory = `${"long".repeat(30)}/`.repeat(4)
+    const files = { [`${directory}M.tla`]: counter("", "Naturals, Folds"), [`${directory}M.cfg`]: steps }
+    await expect(tlc(join(write(files), directory, "M.tla"))).rejects.toThrow(/export TLA2TOOLS_JAR=\S+\.jar$/)
   })
 
   test("a counterexample that stutters says that fairness would exclude it", async () => {
