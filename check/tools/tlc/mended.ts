@@ -50,6 +50,20 @@ const writeClasses = (directory: string, names: ReadonlyArray<string>): void => 
   }
 }
 
+const checksumLength = 64
+
+/** Puts the jar's checksum into its zip comment, whose length is in the last two bytes. Java checks no checksum. */
+const addChecksum = (jar: string): void => {
+  const bytes = readFileSync(jar)
+  bytes.writeUInt16LE(checksumLength, bytes.length - 2)
+  writeFileSync(jar, Buffer.concat([bytes, Buffer.from(sha256(bytes))]))
+}
+
+const isIntact = (jar: string): boolean => {
+  const bytes = readFileSync(jar)
+  return sha256(bytes.subarray(0, -checksumLength)) === bytes.subarray(-checksumLength).toString()
+}
+
 const patch = async ({ jar, program, signal }: Start, isPinned: boolean, file: string, cwd: string): Promise<void> => {
   writeClasses(cwd, Object.keys(classes).filter((name) => name.includes("/")))
   const patcher = ["lockstep.Patcher", resolve(jar), String(isPinned), cwd, file, ...patchesOf[program]]
@@ -62,6 +76,7 @@ const patch = async ({ jar, program, signal }: Start, isPinned: boolean, file: s
     )
   }
   if (status !== 0) await failedStart(output)
+  addChecksum(file)
 }
 
 let digest: string | undefined
@@ -77,6 +92,7 @@ export const mended = async (start: Start): Promise<ReadonlyArray<string>> => {
   const name = `patches-${sha256([checksum, digest, ...patchesOf[program]].join()).slice(0, 16)}.jar`
   const patches = cachedFile(name)
     ?? await addToCache(name, directory, (file, cwd) => patch(start, isPinned, file, cwd))
+  if (!isIntact(patches)) throw new ToolMissing(`${patches} is corrupt: delete it to have it made again`)
   const jars = [patches, resolve(jar)]
   const sharing = program === "checker" ? await sharedClasses(jars, directory, signal) : []
   writeClasses(directory, start.classes ?? [])

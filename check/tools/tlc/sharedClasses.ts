@@ -3,7 +3,7 @@
  * loaded classes in an archive, which is valid for one JVM and its jars. Without the archive, TLC is only slower.
  */
 import { realpathSync, statSync, writeFileSync } from "node:fs"
-import { delimiter, join } from "node:path"
+import { delimiter, dirname, join } from "node:path"
 import { findProgram } from "../support/findProgram.ts"
 import { addToCache, cachedFile, sha256 } from "./cache.ts"
 import { execute } from "./execute.ts"
@@ -47,7 +47,8 @@ export const sharedClasses = async (
   signal?: AbortSignal
 ): Promise<ReadonlyArray<string>> => {
   const java = findProgram(["java"])
-  if (java === undefined) return []
+  // An archive for a jar in the run's directory would serve only this run.
+  if (java === undefined || jars.some((jar) => dirname(jar) === directory)) return []
   const files = [java, ...jars].map((file) => [realpathSync(file), statSync(file).size, statSync(file).mtimeMs])
   const name = `classes-${sha256(JSON.stringify(files)).slice(0, 16)}.jsa`
   let archive = cachedFile(name)

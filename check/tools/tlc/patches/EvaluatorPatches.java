@@ -70,13 +70,58 @@ public final class EvaluatorPatches {
     return bind(tool, operator, args, outer, LevelConstants.ConstantLevel, cost, id);
   }
 
-  /** An argument may keep its value only if its level is at most `fixed`. */
+  /** An argument keeps its first value only if its level is at most `fixed`. */
   private static Context bind(Tool tool, OpDefNode operator, ExprOrOpArgNode[] args, Context outer, int fixed, CostModel cost, int id) {
     Context inner = outer;
     for (int k = 0; k < args.length; k++) {
-      inner = inner.cons(operator.getParams()[k], tool.getVal(args[k], outer, !exceeds(args[k], outer, fixed), cost, id));
+      Object argument = tool.getVal(args[k], outer, true, cost, id);
+      // A parameter that is passed on has the context of an earlier call, and stays as it is.
+      if (argument instanceof LazyValue lazy && lazy.con == outer && exceeds(args[k], outer, fixed)) argument = new Varying(lazy);
+      inner = inner.cons(operator.getParams()[k], argument);
     }
     return inner;
+  }
+
+  /**
+   * An argument that keeps its value until any variable is assigned. Without that value, each level of a recursion would
+   * evaluate all earlier levels again, which takes exponential time. TLC itself keeps nothing in it.
+   */
+  private static final class Varying extends LazyValue {
+    /** The states are copies, because TLC assigns variables in place. */
+    private record Evaluation(TLCState state, TLCState next, Value value) {}
+
+    private transient Evaluation last;
+
+    Varying(LazyValue argument) {
+      super(argument.expr, argument.con, false, argument.getCostModel());
+    }
+
+    Value valueIn(Tool tool, TLCState state, TLCState next, int control) {
+      // Threads can share an argument through a function in a state, so the field is read once.
+      Evaluation known = last;
+      if (known != null && haveSameValues(known.next, next) && haveSameValues(known.state, state)) return known.value;
+      Value value = tool.eval(expr, con, state, next, control, getCostModel());
+      last = new Evaluation(state.copy(), next.copy(), value);
+      return value;
+    }
+
+    private static boolean haveSameValues(TLCState one, TLCState other) {
+      for (OpDeclNode variable : one.getVars()) {
+        if (one.lookup(variable.getName()) != other.lookup(variable.getName())) return false;
+      }
+      return true;
+    }
+  }
+
+  /** No argument keeps a value under a prime, where `next` is null, or in ENABLED, which binds variables of its own. */
+  @Patch(fault = "798", in = "Tool.evalApplImpl", use = "lookup", pinnedOnly = true)
+  public static Object readArgument(
+    Tool receiver, SymbolNode name, Context context, TLCState unprimed, boolean cutoff,
+    Tool tool, OpApplNode expression, Context outer, TLCState state, TLCState next, int control
+  ) {
+    Object meaning = receiver.lookup(name, context, unprimed, cutoff);
+    if (!(meaning instanceof Varying argument) || next == null || EvalControl.isEnabled(control)) return meaning;
+    return argument.valueIn(tool, state, next, control);
   }
 
   /** The parameters of an expression count with the levels of their arguments. One that may keep its value has passed this test. */
@@ -84,6 +129,7 @@ public final class EvaluatorPatches {
     if (expression.getLevel() > level) return true;
     for (SymbolNode parameter : expression.getLevelParams()) {
       Object meaning = context.lookup(parameter);
+      if (meaning instanceof Varying) return true;
       if (meaning instanceof LazyValue argument) {
         LevelNode text = (LevelNode) argument.expr;
         if (argument.isUncachable() ? exceeds(text, argument.con, level) : text.getLevel() > level) return true;
