@@ -27,6 +27,7 @@ const files = {
     "Small == n < 2",
     "===="
   ].join("\n"),
+  "Folding.tla": "---- MODULE Folding ----\nEXTENDS Counter, SequencesExt\n====",
   "Counter.cfg": "INIT Init NEXT Next CHECK_DEADLOCK FALSE",
   "small.cfg": "INIT Init NEXT Next INVARIANT Small",
   "holds.mjs": twinWith("always: { Small: (s) => s.n <= 3 }"),
@@ -203,6 +204,13 @@ describe.skipIf(!hasJava)("with a module (needs Java)", () => {
 
   it("tlc checks the configuration of --config", () => {
     expect(findingOf("tlc Counter.tla --config small.cfg")).toMatchObject({ status: 1, property: "Small" })
+  })
+
+  it.for(["tlc", "twin"])("%s gives the commands for a missing community module, each on its own line", (command) => {
+    expect(lockstep(`${command} Folding.tla --config small.cfg --library lib`)).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/^Folding.tla:2: SequencesExt .*:\n(  curl .*\.jar\n){2}  export .*\.jar\n$/)
+    })
   })
 
   it("cover finds the driver's bug", () => {

@@ -1,7 +1,7 @@
 // Goal: every tool works with a current TLC, and names it. Method: a module that the pinned TLC refuses.
 // A current TLC also has stricter rules of precedence, so its parser reads the project's own modules.
-import { cpSync, globSync, writeFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { cpSync, existsSync, globSync, writeFileSync } from "node:fs"
+import { basename, dirname, join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { filesOf } from "../../../../check/models/compare/ExportModel.ts"
 import { layerOf } from "../../../../check/models/compare/Layer.ts"
@@ -60,6 +60,20 @@ Init == x = 0
 Next == x' = Len(Trace)`
 )
 
+// Without their Java classes, the folds give other values, and the sort is too large.
+const folds = write(
+  "Folding",
+  String.raw`
+EXTENDS Naturals, Sequences, Bags, BagsExt, SequencesExt
+VARIABLE x
+Init == x = 0
+Turn == x' = FoldBag(LAMBDA sum, n : (2 * sum + n) % 5, x, SetToBag({1}))
+Next == Turn
+Ordered == /\ FoldSeq(LAMBDA n, copy : Append(copy, n), <<>>, <<3, 1, x>>) = <<3, 1, x>>
+           /\ SetToSortSeq(1..9, <)[9] = 9`,
+  "INIT Init NEXT Next INVARIANT Ordered"
+)
+
 const firstSteps = async (module: string) => {
   await using spec = tla(module, { jar })
   return await spec.next((await spec.init()).map(({ to }) => to))
@@ -93,6 +107,15 @@ test.skipIf(!hasJava)("the pinned TLC's refusal recommends a current one (needs 
   await expect(skeleton(spec)).rejects.toThrow(/UNCHANGED.*current tla2tools.jar/)
 })
 
+test.skipIf(!hasJava)("the oracle refuses a community operator without its Java class (needs Java)", async () => {
+  write("Bitwise", "\nNot(n) == n")
+  const module = write("Bits", "\nEXTENDS Bitwise\nVARIABLE x\nInit == x = 0\nNext == x' = Not(x)")
+  await using spec = tla(module, { jar: await pinnedJar() })
+  await expect(skeleton(spec)).rejects.toThrow(/Bits.tla:2: Not of the community module Bitwise needs its Java class/)
+})
+
+const hasCommunityJar = jar !== undefined && existsSync(join(dirname(jar), "CommunityModules-deps.jar"))
+
 describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)", () => {
   test("tlc checks the module", async () => expectHolds(await tlc(clock, { jar })))
 
@@ -115,6 +138,18 @@ describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)
     expectHolds(await follow(spec, [{ action: "Tick", state: { hour: 1 } }]))
     expect(await skeleton(spec)).toContain("Tick")
   })
+
+  test.skipIf(!hasCommunityJar)(
+    "folds as the Java classes do (needs CommunityModules-deps.jar beside it)",
+    async () => {
+      const finding = await tlc(folds, { jar })
+      expectHolds(finding)
+      expect(finding.counts).toMatchObject({ states: 4 })
+      await using spec = tla(folds, { jar })
+      const Turn = ({ x }: { x: number }) => ({ x: (2 * x + 1) % 5 })
+      expectHolds(await equal(spec, { init: [{ x: 0 }], actions: { Turn } }))
+    }
+  )
 
   test("the oracle refuses an expression that has a value only in TLC's own search", async () => {
     await expect(firstSteps(level)).rejects.toThrow(`TLCGet("level") has a value only in TLC's own search`)
