@@ -1,6 +1,6 @@
 // Goal: TLC runs with its patches or not at all, and a Java that cannot start it is named, with exit code 4.
 // Method: run the commands with a cache of their own, and with a script in front of the real `java`.
-import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { copyFileSync, globSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs"
 import { delimiter, join } from "node:path"
 import { beforeAll, describe, expect, test } from "vitest"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
@@ -49,8 +49,39 @@ describe.skipIf(!hasJava)("The patched classes (needs Java)", () => {
     expect([run(["tlc", module]).status, run(["tlc", module]).status]).toEqual([0, 0])
     expect(readFileSync(log, "utf8").match(/lockstep\.Patcher/g)).toHaveLength(1)
     const [patches] = globSync(join(cache, "patches-*.jar"))
-    writeFileSync(patches, "")
-    expect(run(["tlc", module])).toEqual({ status: 4, stderr: expect.stringContaining("lockstep.Main") })
+    const bytes = readFileSync(patches)
+    for (const corrupt of ["", bytes.with(bytes.length >> 1, ~bytes[bytes.length >> 1])]) {
+      writeFileSync(patches, corrupt)
+      expect(run(["tlc", module])).toEqual({ status: 4, stderr: expect.stringContaining(`${patches} is corrupt`) })
+    }
+  })
+
+  test("outlast the old archives that a start removes", async () => {
+    const { cache, log, run } = await machine()
+    expect(run(["tlc", module]).status).toBe(0)
+    const [patches, archive] = ["patches-*", "classes-*"].map((pattern) => globSync(join(cache, pattern))[0])
+    // The jar's new date calls for a new archive, as an update of Java does.
+    for (const file of [patches, archive]) utimesSync(file, new Date(2020, 0), new Date(2020, 0))
+    expect(run(["tlc", module]).status).toBe(0)
+    expect(globSync([patches, archive])).toEqual([patches])
+    expect(readFileSync(log, "utf8").match(/lockstep\.Patcher/g)).toHaveLength(1)
+  })
+
+  test("are made for each start if the cache is full", async () => {
+    const { cache, log, run } = await machine()
+    const fullDisk = join(temporaryDirectory(), "fullDisk.cjs")
+    writeFileSync(
+      fullDisk,
+      `const fs = require("node:fs"), write = fs.writeFileSync
+      fs.writeFileSync = (file, ...rest) => {
+        if (!String(file).startsWith(${JSON.stringify(cache)})) return write(file, ...rest)
+        throw Object.assign(new Error("no space left on device"), { code: "ENOSPC", syscall: "write" })
+      }
+      require("node:module").syncBuiltinESMExports()`
+    )
+    expect(run(["tlc", module], { NODE_OPTIONS: `--require ${fullDisk}` }).status).toBe(0)
+    expect(globSync("*", { cwd: cache })).toEqual([JarName])
+    expect(readFileSync(log, "utf8")).not.toContain("ArchiveClassesAtExit")
   })
 
   test("are made for each start if no cache can be written", async () => {

@@ -31,6 +31,17 @@ Init == term = 0
 Next == term = 0 /\ Raise(term, term')
 Inv == term # 2`
 
+/** Each level of `Drain` reads its argument three times, and a register counts the evaluations of that argument. */
+const drains = (init: string, next: string, most: number): string => r`EXTENDS Naturals, TLC
+VARIABLES jobs, round
+ASSUME TLCSet(1, 0)
+Counted(S) == IF TLCSet(1, TLCGet(1) + 1) THEN S ELSE {}
+RECURSIVE Drain(_, _)
+Drain(S, after) == IF S = {} THEN after ELSE Drain(Counted(S \ {CHOOSE job \in S : TRUE}), after)
+Init == ${init}
+Next == round = 0 /\ ${next}
+Inv == TLCGet(1) <= ${most} /\ (round > 0 => TLCGet(1) >= 8)`
+
 const modules = {
   Counter: r`EXTENDS Naturals
 VARIABLE n
@@ -137,6 +148,47 @@ Check(v) == Fib(200, v, 1) < 1000
 Init == n = 0
 Next == n < 50 /\ Step(200, n, 1) /\ Check(n)
 Inv == n < 50`,
+      safe,
+      "violated"
+    ],
+    [
+      "a recursion on a primed variable evaluates each argument once",
+      drains(r`jobs = {} /\ round = 0`, r`jobs' = 1..8 /\ Drain(jobs', round' = 1)`, 8),
+      safe,
+      "holds"
+    ],
+    [
+      "a recursion in Init evaluates each argument once",
+      drains(r`jobs = 1..8 /\ Drain(jobs, round = 1)`, "UNCHANGED <<jobs, round>>", 8),
+      safe,
+      "holds"
+    ],
+    [
+      "798: an argument is read before and after each of two assignments",
+      r`EXTENDS Naturals
+VARIABLES a, b
+Steps(table) == a' \in 1..2 /\ table[1] = 2 /\ b' \in 1..3 /\ table[2] = 3
+Init == a = 0 /\ b = 0
+Next == Steps([k \in Nat |-> IF k = 1 THEN a' ELSE b'])
+Inv == <<a, b>> # <<2, 3>>`,
+      safe,
+      "violated"
+    ],
+    [
+      "798: a kept argument is primed later",
+      r`EXTENDS Naturals
+VARIABLES a, b
+Both(sum) == sum = 1 /\ sum' = 7
+Start(v) == v \in 0..1 /\ b = 0
+Init == Start(a)
+Next == a' \in 2..3 /\ b' = 4 /\ Both(a + b)
+Inv == a # 3`,
+      safe,
+      "violated"
+    ],
+    [
+      "798: ENABLED ignores the kept value of an argument",
+      raise(r`LET Try(gain) == new = 2 /\ gain = 2 /\ ENABLED (new = 3 /\ gain = 3) IN Try(new - old)`),
       safe,
       "violated"
     ],

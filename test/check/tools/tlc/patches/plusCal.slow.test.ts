@@ -179,6 +179,28 @@ const guards: ReadonlyArray<Case> = [
 
 const dependent = /^\S*M\.tla:5: .* the initial set of used at line 5 depends on the process: .*`with`$/
 
+/** The macros begin in line 4. */
+const nested = (
+  macros: string,
+  call: string,
+  inv = "TRUE"
+): string => r`(* --algorithm M { variables item = 1, sent = <<>>;
+${macros}
+process (Sender \in {7}) { S: ${call} } } *)
+Inv == ${inv}`
+
+const sendsItem = "macro send() { sent := Append(sent, item) }"
+const captured =
+  /^\S*M\.tla:4: .*the parameter item of the macro offer at line 4 would also replace .*: rename the parameter$/
+
+/** The outer macro has a parameter that the inner one seems to mention. The last column is the element that is sent. */
+const harmlessMacros: ReadonlyArray<readonly [name: string, macros: string, call: string, element: string]> = [
+  ["is passed on", "macro send(n) { sent := <<n>> } macro offer(n) { send(n + 1) }", "offer(2)", "3"],
+  ["gets the variable of its name", `${sendsItem} macro offer(item) { send() }`, "offer(item)", "1"],
+  ["is self, and gets self", "macro send() { sent := <<self>> } macro offer(self) { send() }", "offer(self)", "7"],
+  ["has the name of a field", "macro send() { sent := <<[n |-> 4].n>> } macro offer(n) { send() }", "offer(2)", "4"]
+]
+
 const refusals: ReadonlyArray<readonly [name: string, body: string, message: RegExp]> = [
   ["1536: a set that depends on self through a variable", shares(r`quota = self * 2, used \in 0..quota`), dependent],
   ["1536: a set that depends on self", shares(r`used \in 0..self`), dependent],
@@ -188,7 +210,27 @@ const refusals: ReadonlyArray<readonly [name: string, body: string, message: Reg
     peeks(walk("call Flush(0); return")),
     /^\S*M\.tla:7: .*put a label before the return$/
   ],
-  ["1524: a call and a goto to a mistyped label", retries("Sent"), /^\S*M\.tla:6: .*the label Sent .*does not exist$/]
+  ["1524: a call and a goto to a mistyped label", retries("Sent"), /^\S*M\.tla:6: .*the label Sent .*does not exist$/],
+  [
+    "1224: a parameter that an inner macro reads",
+    nested(`${sendsItem} macro offer(item) { send() }`, "offer(2)"),
+    captured
+  ],
+  [
+    "1224: a parameter that an inner macro assigns",
+    nested("macro clear() { item := 0 } macro offer(item) { if (TRUE) { clear() } }", "offer(sent)"),
+    captured
+  ],
+  [
+    "1224: a parameter that an inner macro binds",
+    nested(r`macro any() { with (item \in 1..2) { sent := <<item>> } } macro offer(item) { any() }`, "offer(2)"),
+    captured
+  ],
+  [
+    "1224: a parameter that is read two macros below",
+    nested(`${sendsItem} macro relay(item) { send() } macro offer(item) { relay(item) }`, "offer(2)"),
+    captured
+  ]
 ]
 
 /** The file of a module after the unpatched pinned translator has run on it, and then `edit`. */
@@ -204,6 +246,10 @@ describe.skipIf(!hasJava).for(currentJar === undefined ? ["pinned"] : ["pinned",
 
   test.for([...faults, ...variants, ...guards])("%s", async ([, body, verdict]) => {
     expect(await check(moduleOf(body))).toMatchObject({ verdict })
+  })
+
+  test.for(harmlessMacros)("a macro's parameter %s", async ([, macros, call, element]) => {
+    expect(await check(moduleOf(nested(macros, call, `sent # <<${element}>>`)))).toMatchObject({ verdict: "violated" })
   })
 
   test.skipIf(which === "pinned")("1555: a conjunction in Unicode", async () => {
@@ -263,6 +309,19 @@ describe.skipIf(!hasJava)("a translation of the unpatched translator", () => {
     const body = saves("save()", "process (Idler = 1) { I: skip } fair process (Editor = 2)")
       .replace("<>saved", "Termination")
     expect(await verdictOf(await translatedFile(body, ["-wf"], withoutSums))).toBe("undecided")
+  })
+
+  test.for(["-wf", "-termination"])(
+    "with checksums leaves a loop undecided if only %s gave it fairness",
+    async (flag) => {
+      const body = "(* --algorithm M { process (Worker \\in 1..2) { W: skip } } *)\nProp == Termination"
+      expect(await verdictOf(await translatedFile(body, [flag]))).toBe("undecided")
+    }
+  )
+
+  test("does not restore a fair that was deleted later", async () => {
+    const file = await translatedFile(saves("call Write()"), [], (text) => text.replace("fair process", "process"))
+    expect(await verdictOf(file)).toBe("undecided")
   })
 
   describe("that was edited", () => {
