@@ -8,6 +8,7 @@ import { Missing } from "../cluster/commandLine.ts"
 import { modelsOf } from "../protocol/models.ts"
 import { byLockstep, writeTwin } from "../protocol/runs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
+import { tlcConfig, tlcModules } from "./tlcModules.ts"
 
 /** The verdicts of the histories in the JSON of `verify`, with their counts. Each list there has one kind of history. */
 const verdictsIn = (json: string): string => {
@@ -40,6 +41,18 @@ export const protocols = ({ quick }: Options): ReadonlyArray<Job> =>
       writeTwin(join(directory, "twin.mjs"), module, quick, checkout)
       const { states, wallSeconds } = byLockstep(directory, ["explore", "twin.mjs"], checkout)
       return { figures: [1000 * wallSeconds], result: `${states} states` }
+    }
+  }))
+
+export const tlc = ({ quick }: Options): ReadonlyArray<Job> =>
+  tlcModules(quick ? 10 : 5000).map(([title, text]) => ({
+    rows: [`${title}, ms`],
+    measure: async (checkout, directory) => {
+      writeFileSync(join(directory, "Work.tla"), text)
+      writeFileSync(join(directory, "Work.cfg"), tlcConfig)
+      const { figures, stdout } = timed(checkout, directory, ["tlc", "Work.tla", "--workers", "1", "--timeout", "60"])
+      const { counts }: { readonly counts: { readonly states: number } } = JSON.parse(stdout)
+      return { figures, result: `${counts.states} states` }
     }
   }))
 

@@ -10,7 +10,7 @@ import { grouped } from "../../check/tools/support/figures.ts"
 import { median } from "../../check/tools/support/statistics.ts"
 import { Missing, positive, program, thisMachine } from "../cluster/commandLine.ts"
 import { removeWithUs } from "../cluster/leftovers.ts"
-import { examples, histories, protocols, starter } from "./commands.ts"
+import { examples, histories, protocols, starter, tlc } from "./commands.ts"
 import { failing, handwritten } from "./corpusJobs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
 import { library, migration, redis, transactions } from "./servers.ts"
@@ -25,6 +25,7 @@ const sections = new Map<string, (options: Options) => ReadonlyArray<Job>>(
     migration,
     transactions,
     protocols,
+    tlc,
     histories,
     handwritten,
     failing,
