@@ -60,9 +60,7 @@ export const visibilityArgument = (placement: Placement, { breaks, name, steps: 
   const steps = isObliged(first!) && first.kind !== WW ? [...pathOf(first), first] : joined(found)
   const claims = steps.map(claimOf).map((claim) => claim !== undefined && isTrue(history, claim) ? claim : undefined)
   // The decision on the level without that order may have run out of time.
-  const needsTime = claims.flatMap((claim) => claim?.is === "superseded" ? claim.path : [claim]).some((claim) =>
-    claim?.is === "ended"
-  )
+  const needsTime = claims.some(isInTime)
   return {
     name: needsTime ? name : name.replace(/-(?:process|realtime)$/, ""),
     isOpen: false,
@@ -71,3 +69,6 @@ export const visibilityArgument = (placement: Placement, { breaks, name, steps: 
     evidence: new Evidence(placement, breaks)
   }
 }
+
+const isInTime = (claim: Dependency | undefined): boolean =>
+  claim?.is === "ended" || claim?.is === "superseded" && claim.path.some(isInTime)
