@@ -1,7 +1,7 @@
 /**
  * The certificates of a running server. An outgoing connection reads the fields when it is opened, and a listener
  * follows each renewal. TLS checks a certificate only in the handshake, so the connections are supervised here: each
- * ends when its own authority is removed, and a user's also when its certificate expires.
+ * ends when its own authority is removed, and a user's also when its certificate or an issuer expires.
  */
 import type { Socket } from "node:net"
 import { setImmediate } from "node:timers/promises"
@@ -9,7 +9,7 @@ import type { SecureContextOptions, Server, TLSSocket } from "node:tls"
 import { namesServer, peerCertificateOf } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { keyOf } from "./ConnectionPool.ts"
-import { chainIn, hasLostAuthority } from "./trust.ts"
+import { chainIn, expiryOf, hasLostAuthority } from "./trust.ts"
 import type { Chain } from "./trust.ts"
 
 const distrust = (socket: TLSSocket): void =>
@@ -62,9 +62,9 @@ const clockCheckMs = 10_000
 
 /** A server's connections stay, so that a missed renewal does not stop a running cluster at once. */
 const closeAtExpiry = (socket: TLSSocket): void => {
-  const certificate = peerCertificateOf(socket)
+  const certificate = peerCertificateOf(socket, true)
   if (namesServer(certificate)) return
-  const expiry = Date.parse(certificate.valid_to ?? "")
+  const expiry = expiryOf(certificate)
   let timer: NodeJS.Timeout | undefined
   const check = (): void => {
     const left = expiry - Date.now()
@@ -90,8 +90,9 @@ export const followRenewals = <Listener extends Server>(
     socket.once("close", () => began.get(key) === entry && began.delete(key))
   })
   listener.prependListener("secureConnection", (socket: TLSSocket) => {
-    // The HTTP port also serves callers without a valid certificate, who have no role to lose.
-    if (!socket.authorized) return
+    // The HTTP port also serves callers without a valid certificate, who have no role to lose. Some versions of Node
+    // call a resumed session authorized although it has no certificate.
+    if (!socket.authorized || peerCertificateOf(socket).raw === undefined) return
     certificates.supervise?.(socket, began.get(keyOf(socket))?.ca ?? certificates.ca)
     closeAtExpiry(socket)
   })

@@ -1,4 +1,4 @@
-/** Whether the certificate of an established connection is still trusted after a change of `tls.ca`. */
+/** Whether the certificate of an established connection is still trusted after a change of `tls.ca`, and until when. */
 import { X509Certificate } from "node:crypto"
 import type { DetailedPeerCertificate } from "node:tls"
 import { certificatesIn } from "./Tls.ts"
@@ -6,11 +6,22 @@ import { certificatesIn } from "./Tls.ts"
 /** A certificate and then its presumed issuers, each as DER in base64. */
 export type Chain = ReadonlyArray<string>
 
+type Link = Partial<DetailedPeerCertificate>
+
 /** Node links the issuers by name, without verifying them, and links a root to itself. */
-export const chainIn = (certificate: Partial<DetailedPeerCertificate>): Chain => {
+const linksOf = (certificate: Link): ReadonlyArray<Link> => {
   const links = new Set([certificate])
   for (const { issuerCertificate } of links) if (issuerCertificate !== undefined) links.add(issuerCertificate)
-  return [...links].flatMap(({ raw }) => raw?.toString("base64") ?? [])
+  return [...links]
+}
+
+export const chainIn = (certificate: Link): Chain =>
+  linksOf(certificate).flatMap(({ raw }) => raw?.toString("base64") ?? [])
+
+/** The earliest expiry in a chain that TLS has just verified. TLS has not used an issuer that had already expired. */
+export const expiryOf = (certificate: Link): number => {
+  const [own, ...issuers] = linksOf(certificate).map(({ valid_to = "" }) => Date.parse(valid_to))
+  return Math.min(own!, ...issuers.filter((expiry) => expiry > Date.now()))
 }
 
 export const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>

@@ -121,6 +121,34 @@ describe.skipIf(!hasOpenssl)("established connections (needs the openssl command
     expect(await isServed(dial({ ...brief, session }))).toBe(false)
   })
 
+  test("a user's connection closes when its intermediate authority expires", async () => {
+    const { dial } = await listen()
+    const intermediate = new Authority("intermediate", 1, kept)
+    const files = intermediate.issue("app")
+    vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout"] })
+    const socket = dial({ ...files, cert: files.cert + intermediate.own.cert })
+    expect(await isServed(socket)).toBe(true)
+    vi.advanceTimersByTime(Date.parse(new X509Certificate(intermediate.own.cert).validTo) - Date.now() - 1)
+    expect(await isServed(socket)).toBe(true)
+    vi.advanceTimersByTime(60_000)
+    expect(await isServed(socket)).toBe(false)
+  })
+
+  test("an expired issuer that TLS did not need closes no connection", async () => {
+    const intermediate = new Authority("intermediate", 365, kept)
+    const { dial } = await listen({ ...own, ca: both + intermediate.own.cert })
+    const files = intermediate.issue("app")
+    const expired = kept.expired({ ...intermediate.own, ca: kept.own.cert })
+    expect(await isServed(dial({ ...files, cert: files.cert + expired.cert }))).toBe(true)
+  })
+
+  test("a caller without a certificate stays, although Node calls its resumed session authorized", async () => {
+    const { dial, listener } = await listen()
+    // Some versions of Node do so.
+    listener.prependListener("secureConnection", (socket) => socket.authorized = true)
+    expect(await isServed(dial({}))).toBe(true)
+  })
+
   test("a server stops forwarding to a server whose authority is removed", async () => {
     const [valid, former] = [await listen(), await listen({ ...removed.issue("s1"), ca: both })]
     const files = new RenewableCertificates({ ...kept.issue("s2"), ca: both })
