@@ -23,7 +23,7 @@ export const visibilityWatchers: ReadonlyArray<Watcher> = [
     "walkers[v] !== t; v = NONE"
   ]),
   bug("WV2", "a read after an own append observes nothing", "random, lists", [
-    "visibility/Accesses",
+    "visibility/Obligations",
     "!isList && sources[r] === t",
     "sources[r] === t"
   ]),

@@ -12,6 +12,7 @@ import { withoutBorrowed } from "../models/derivedModels.ts"
 import { models } from "../models/index.ts"
 import { isOwn } from "../models/validateModel.ts"
 import type { Found } from "../weaker/promises.ts"
+import { customKeyPlace, customReplies } from "./formats/customEvents.ts"
 import type { CustomModel, Read } from "./formats/Format.ts"
 
 type OtherOutputs = NonNullable<Read["otherOutputs"]>
@@ -27,7 +28,9 @@ export const customModel = (model: Model): CustomModel | undefined => {
     lists,
     defines: (op) => !(lists(op) && builtInShapes.has(operations[op]!)),
     takesValue: (op) => programOf(model)?.takesValue(op),
-    hasPartition: model.partition !== undefined
+    hasPartition: model.partition !== undefined,
+    keyPlace: customKeyPlace,
+    replies: customReplies
   }
 }
 

@@ -4,7 +4,7 @@ import { alternatives, stateText } from "../history/describe.ts"
 import { haveSameOrder } from "../history/keyOrder.ts"
 import type { Model } from "../history/Model.ts"
 import type { Comparison } from "../history/programs.ts"
-import { isSet, MEMBERS, membersOf } from "../history/possibleStates.ts"
+import { isSet, MEMBERS, membersOf } from "../history/programs.ts"
 import { States } from "../procedures/States.ts"
 import { mustFit, spend } from "../procedures/work.ts"
 

@@ -6,9 +6,8 @@ import { digraph } from "../graph/Digraph.ts"
 import type { Digraph } from "../graph/Digraph.ts"
 import type { Placement } from "../graph/Placement.ts"
 import { NONE } from "../history/Versions.ts"
-import type { Accesses } from "./Accesses.ts"
 import { emitFollowed, sortAfter } from "./causes.ts"
-import type { Obligations } from "./Obligations.ts"
+import type { Accesses, Obligations } from "./Obligations.ts"
 
 const WORD = 32
 

@@ -9,7 +9,7 @@ import type { Placement } from "../graph/Placement.ts"
 import type { Deadline } from "../history/Deadline.ts"
 import type { Time } from "../history/levels.ts"
 import { NONE } from "../history/Versions.ts"
-import type { Accesses } from "./Accesses.ts"
+import type { Accesses } from "./Obligations.ts"
 
 /**
  * The graph with an edge from each effect to its cause. Its nodes are the transactions, then the barriers of real time,

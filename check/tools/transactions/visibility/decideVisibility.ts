@@ -5,11 +5,10 @@ import { digraph } from "../graph/Digraph.ts"
 import type { Digraph } from "../graph/Digraph.ts"
 import type { Placement } from "../graph/Placement.ts"
 import type { Definition } from "../history/levels.ts"
-import { accessesOf } from "./Accesses.ts"
 import { inferredGraph, seeCauses } from "./causal.ts"
 import { causesOf, pathBetween, sortAfter } from "./causes.ts"
 import { seeCompleted, seeObserved, seeOwnProcess } from "./direct.ts"
-import { Obligations } from "./Obligations.ts"
+import { accessesOf, Obligations } from "./Obligations.ts"
 import type { Obligation } from "./Obligations.ts"
 
 /**

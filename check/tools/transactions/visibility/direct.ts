@@ -3,8 +3,7 @@ import { makerOf } from "../graph/Placement.ts"
 import type { Placement } from "../graph/Placement.ts"
 import { COMMITTED } from "../history/Transactions.ts"
 import { NONE } from "../history/Versions.ts"
-import type { Accesses } from "./Accesses.ts"
-import type { Obligations } from "./Obligations.ts"
+import type { Accesses, Obligations } from "./Obligations.ts"
 
 /** A writer with so many more keys than its reader has reads gets an index. */
 const FEW_KEYS = 16

@@ -2,6 +2,7 @@
 import type { History, Operation } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { EventStore } from "./events.ts"
+import type { Pairs } from "./Pairs.ts"
 import type { StepTable } from "./StepTable.ts"
 
 /** A history as a file has it. Of the histories in a bundle each has its id, its model and perhaps its verdict. */
@@ -41,6 +42,8 @@ export type KeyPlace = (typeof keyPlaces)[number]
 export const nilMeanings = ["absent", "anything"] as const
 export type NilMeans = (typeof nilMeanings)[number]
 
+export type OperationTest = (op: string) => boolean
+
 /** What a reader may know of a custom model. The name of an operation says nothing about what that model does with it. */
 export interface CustomModel {
   /** Whether the model lists this operation. */
@@ -50,6 +53,9 @@ export interface CustomModel {
   /** Whether the operation takes an argument. A handwritten `step` does not tell. */
   readonly takesValue: (op: string) => boolean | undefined
   readonly hasPartition: boolean
+  /** The rules for events, which are loaded only for such a model. */
+  readonly keyPlace: (history: History, pairs: Pairs, file: string, takesValue: OperationTest) => KeyPlace
+  readonly replies: (history: History, isCustom: OperationTest, takesValue: OperationTest) => Read["otherOutputs"]
 }
 
 /** What a format means by its events, where formats differ or somebody has told. */

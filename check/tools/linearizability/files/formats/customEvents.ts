@@ -2,11 +2,9 @@
 import { HistoryError, isAnswered } from "../../history/History.ts"
 import type { History } from "../../history/History.ts"
 import { canonical } from "../../history/Texts.ts"
-import type { KeyPlace, Read } from "./Format.ts"
+import type { KeyPlace, OperationTest, Read } from "./Format.ts"
 import { NO_PAIR } from "./Pairs.ts"
 import type { Pairs } from "./Pairs.ts"
-
-type OperationTest = (op: string) => boolean
 
 /**
  * Suppose that every invocation has a pair. `[key nil]` names a key if its operation takes no argument. For another
