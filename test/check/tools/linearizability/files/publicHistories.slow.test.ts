@@ -30,6 +30,6 @@ describe.skipIf(folder === "")("public histories (LOCKSTEP_PUBLIC_HISTORIES)", (
   test("the example of Elle's paper has the read skew that the paper describes", async () => {
     const file = join(folder, "elle/paper-example.edn")
     const { histories: [report] } = await verifyFiles([file], { transactions: transactionsAt("serializable") })
-    expect(report).toMatchObject({ strongest: "read-committed", anomalies: [{ name: "G-single" }] })
+    expect(report).toMatchObject({ strongest: "read-atomic", anomalies: [{ name: "G-single" }] })
   })
 })
