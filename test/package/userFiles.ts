@@ -1,7 +1,7 @@
 // Goal: a command treats a user's files alike, however Lockstep is installed. Method: run each command that loads such
 // a file from the clone, from the user's project and from elsewhere, and compare the outputs.
 // package.slow.test.ts builds and installs the package for these tests.
-import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, test } from "vitest"
@@ -41,6 +41,8 @@ export const describeUserFiles = (installed: () => Installed): void => {
       [packageFile(packageJson.bin.lockstep), temporaryDirectory()]
     ].map(([main, directory]): Ended => {
       const { status, stderr, stdout } = run(directory, process.execPath, main, ...setup(directory))
+      // A later run of vitest in the project would collect the tests of a copied example.
+      rmSync(directory, { recursive: true })
       const comparable = (text: string): string => withoutTimes(text).replaceAll(directory, "DIRECTORY")
       // Progress depends on the machine's speed.
       return { status, stdout: comparable(stdout), stderr: status === 2 ? comparable(stderr) : "" }
