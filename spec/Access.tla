@@ -39,7 +39,7 @@ lastingText(kv, time, key) ==
 valuesAt(kv, time, keys, detail) ==
   IF detail # "stale" /\ isDoubtful(kv, time, keys) THEN [status |-> "OVERDUE"]
   ELSE [status |-> "OK",
-        values |-> [key \in keys |-> IF detail = "ends" THEN lastingText(kv, time, key) ELSE visibleValue(kv, key)]]
+        values |-> [key \in keys |-> IF detail = "ends" THEN lastingText(kv, time, key) ELSE valueOf(kv.data, key)]]
 
 \* The keys of the shard, once no intent is about to create or delete one.
 scan(shard, time) ==

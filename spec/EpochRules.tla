@@ -2,8 +2,8 @@
 (* The epoch of a store keeps its session ids from repeating after a        *)
 (* restore or a rebuild. A new or restored log begins with an entry that    *)
 (* sets the epoch from the wall clock. A store that an earlier version      *)
-(* began has epoch 0. Twin of src/kv/Epochs.ts, whose rules for tokens are  *)
-(* in LockRules.tla.                                                        *)
+(* began has epoch 0. Fencing tokens come from the same numbers. Twin of    *)
+(* src/kv/Epochs.ts.                                                        *)
 EXTENDS Map
 
 numbersPerMs == 100
@@ -21,14 +21,10 @@ BeginEpoch(kv, index, proposed) ==
   LET epoch == Max({proposed, sessionIdAt(kv, index)})
   IN [kv EXCEPT !.restored = [epoch |-> epoch, offset |-> epoch - index]]
 
-\* Clients read the epoch under a key that is not stored. The code has one such key for each lock.
+\* A stored log may have a `get` of such a key, whose reply is the epoch. The code has many such keys.
 hasEpochPrefix(key) == key = "epoch_"
 
 isEpochKey(kv, key) == epochOf(kv) > 0 /\ hasEpochPrefix(key)
-
-\* The value that a read without a log entry returns. The epoch does not hide a value that a client has stored.
-visibleValue(kv, key) ==
-  IF valueOf(kv.data, key) = Nil /\ isEpochKey(kv, key) THEN ToString(epochOf(kv)) ELSE valueOf(kv.data, key)
 
 \* The reply to a `get` in the log.
 readValue(kv, key) == IF isEpochKey(kv, key) THEN ToString(epochOf(kv)) ELSE valueOf(kv.data, key)

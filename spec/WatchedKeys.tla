@@ -29,7 +29,7 @@ WrittenBy(before, command, reply) ==
   IN IF reply.status # "OK" \/ command.seq \in DOMAIN before.sessions[command.session].replies THEN {}
      ELSE CASE operation.op = "get" -> {}
             [] operation.op \in {"put", "append"} -> {operation.key}
-            [] operation.op = "add" -> IF reply.response = Nil THEN {} ELSE {operation.key}
+            [] operation.op \in {"add", "lock"} -> IF reply.response = Nil THEN {} ELSE {operation.key}
             [] operation.op \in {"cas", "delete"} -> IF reply.response THEN {operation.key} ELSE {}
             [] operation.op = "remove" -> keysOf(operation) \cap present
             [] operation.op = "clear" -> present

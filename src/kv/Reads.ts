@@ -1,6 +1,6 @@
 /** The values that a read without a log entry returns. Sharded and unsharded servers both use this module. */
 import { isDoubtful, lastingText } from "./expiringKeys.ts"
-import { visibleValue } from "./Epochs.ts"
+import { valueOf } from "./Map.ts"
 import type { KV, Time } from "./Sessions.ts"
 
 /** `ends`: each value with its expiry. `stale`: values that may have expired are acceptable. */
@@ -14,5 +14,5 @@ export const valuesAt = (
   detail: Detail
 ): ReadonlyArray<string | null> | "overdue" => {
   if (detail !== "stale" && isDoubtful(kv, time, keys)) return "overdue"
-  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : visibleValue(kv, key))
+  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : valueOf(kv.data, key))
 }
