@@ -41,8 +41,7 @@ const reachesRoot = (chain: Chain, authorities: ReadonlyArray<X509Certificate>):
 
 /**
  * Whether a chain that the authorities `before` have verified has no root in `after`. An authority that is renewed with
- * its key still counts. A chain that cannot be followed, like that of a resumed session without its intermediates, is
- * lost with any authority.
+ * its key still counts.
  */
 export const hasLostAuthority = (chain: Chain, before: string, after: string): boolean => {
   try {

@@ -30,11 +30,11 @@ describe.skipIf(!hasOpenssl)("established connections (needs the openssl command
   const own = kept?.issue("s1")
 
   /** Like the HTTP port, it also serves callers without a valid certificate. */
-  const listen = async (first: Certificates = { ...own, ca: both }) => {
+  const listen = async (first: Certificates = { ...own, ca: both }, optionsOf = tlsOptions) => {
     const files = new RenewableCertificates(first)
-    const options = { ...tlsOptions(files), requestCert: true, rejectUnauthorized: false }
+    const options = { ...optionsOf(files), requestCert: true, rejectUnauthorized: false }
     const reply = (socket: tls.TLSSocket) => socket.on("error", () => {}).on("data", () => socket.write("+OK\r\n"))
-    const listener = followRenewals(tls.createServer(options, reply), files, tlsOptions).listen(0, host)
+    const listener = followRenewals(tls.createServer(options, reply), files, optionsOf).listen(0, host)
     onTestFinished(() => void listener.close())
     await once(listener, "listening")
     const { port } = listener.address() as net.AddressInfo
@@ -91,42 +91,51 @@ describe.skipIf(!hasOpenssl)("established connections (needs the openssl command
     }
   )
 
-  test("a session of a removed authority cannot be resumed", async () => {
-    const { dial, files, listener } = await listen()
-    const user = removed.issue("app")
-    const [session] = await once(dial(user), "session")
-    const isAuthorized = async (): Promise<boolean> => {
-      dial({ ...user, session })
-      return (await once(listener, "secureConnection"))[0].authorized
+  test.each([
+    ["with a certificate", true, "TLSv1.3"],
+    ["with a certificate", true, "TLSv1.2"],
+    ["without a certificate", false, "TLSv1.3"]
+  ])(
+    "a caller %s that offers its session gets a full handshake, also after a reload (%s, %s)",
+    async (_, has, maxVersion) => {
+      const optionsOf = (files) => ({ ...tlsOptions(files), minVersion: "TLSv1.2" })
+      const { dial, files } = await listen({ ...own, ca: both }, optionsOf)
+      const user = { ...has && throughIntermediate(kept), maxVersion }
+      const isResumed = async (): Promise<boolean> => {
+        const [session] = await once(dial(user), "session")
+        const socket = dial({ ...user, session })
+        expect(await isServed(socket)).toBe(true)
+        return socket.isSessionReused()
+      }
+      expect(await isResumed()).toBe(false)
+      await files.renew(own)
+      expect(await isResumed()).toBe(false)
     }
-    expect(await isAuthorized()).toBe(true)
-    await files.renew(own)
-    expect(await isAuthorized()).toBe(false)
-  })
+  )
 
-  test("a user's connection closes at the expiry, and cannot be resumed; a server's stays", async () => {
+  test("a user's connection closes at the expiry; a server's stays", async () => {
     const { dial } = await listen()
     const [brief, server, lasting] = [["app", 1], ["s2", 1], ["app", 365]].map(([name, days]) =>
       kept.issue(name, { days })
     )
     vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout"] })
     const sockets = [brief, server, lasting].map(dial)
-    const [session] = await once(sockets[0], "session")
     const served = () => Promise.all(sockets.map(isServed))
     expect(await served()).toEqual([true, true, true])
     vi.advanceTimersByTime(Date.parse(new X509Certificate(brief.cert).validTo) - Date.now() - 1)
     expect(await served()).toEqual([true, true, true])
     vi.advanceTimersByTime(60_000)
     expect(await served()).toEqual([false, true, true])
-    expect(await isServed(dial({ ...brief, session }))).toBe(false)
   })
 
-  test("a user's connection closes when its intermediate authority expires", async () => {
+  test("a user's connection closes when its intermediate authority expires, also if it offered a session", async () => {
     const { dial } = await listen()
     const intermediate = new Authority("intermediate", 1, kept)
     const files = intermediate.issue("app")
     vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout"] })
-    const socket = dial({ ...files, cert: files.cert + intermediate.own.cert })
+    const user = { ...files, cert: files.cert + intermediate.own.cert }
+    const [session] = await once(dial(user), "session")
+    const socket = dial({ ...user, session })
     expect(await isServed(socket)).toBe(true)
     vi.advanceTimersByTime(Date.parse(new X509Certificate(intermediate.own.cert).validTo) - Date.now() - 1)
     expect(await isServed(socket)).toBe(true)
@@ -140,13 +149,6 @@ describe.skipIf(!hasOpenssl)("established connections (needs the openssl command
     const files = intermediate.issue("app")
     const expired = kept.expired({ ...intermediate.own, ca: kept.own.cert })
     expect(await isServed(dial({ ...files, cert: files.cert + expired.cert }))).toBe(true)
-  })
-
-  test("a caller without a certificate stays, although Node calls its resumed session authorized", async () => {
-    const { dial, listener } = await listen()
-    // Some versions of Node do so.
-    listener.prependListener("secureConnection", (socket) => socket.authorized = true)
-    expect(await isServed(dial({}))).toBe(true)
   })
 
   test("a server stops forwarding to a server whose authority is removed", async () => {
