@@ -43,8 +43,8 @@ export const pausedHolder = async (
   const own = connect({ servers, patience: 600_000 })
   await own.delete("list")
   const children: Array<ChildProcess> = []
-  const begin = async (client: number, name: string) => {
-    const child = spawn(process.execPath, [program, servers.join(), name, tokens ? "tokens" : "none"], {
+  const begin = async (client: number, name: string, leaseMs: number) => {
+    const child = spawn(process.execPath, [program, servers.join(), name, `${leaseMs}`, tokens ? "tokens" : "none"], {
       stdio: ["pipe", "pipe", "inherit"]
     })
     children.push(child)
@@ -69,17 +69,21 @@ export const pausedHolder = async (
         child.stdin.write("\n")
         const { isDone } = await next()
         transaction(isDone ? "ok" : "fail", client, [["r", "list", before], ["w", "list", after]])
-        tell(name, isDone ? `writes ${JSON.stringify(after)}` : "is refused: another client has taken the lock")
+        tell(
+          name,
+          isDone ? `writes ${JSON.stringify(after)}` : "is refused: the lock is no longer held with this token"
+        )
         await ended
       }
     }
   }
 
   try {
-    const anna = await begin(1, "anna")
+    const anna = await begin(1, "anna", 500)
     anna.child.kill("SIGSTOP")
     tell("anna", "is stopped, and doesn't know")
-    const bob = await begin(2, "bob")
+    // An expired lock refuses writes, so this lease must outlast any delay of a busy machine.
+    const bob = await begin(2, "bob", 600_000)
     await bob.end()
     anna.child.kill("SIGCONT")
     tell("anna", "goes on")

@@ -1,16 +1,16 @@
 /**
  * A client that appends a name to a list under a lock. It reads the list, reports the read, and writes on command.
  *
- *     node holder.ts SERVERS NAME tokens|none       tokens: the write carries the lock's fencing token
+ *     node holder.ts SERVERS NAME LEASE_MS tokens|none       tokens: the write carries the lock's fencing token
  */
 import { once } from "node:events"
 import { connect, LockLost } from "../../entries/client.ts"
 
-const [servers, name, tokens] = process.argv.slice(2) as [string, string, string]
+const [servers, name, lease, tokens] = process.argv.slice(2) as [string, string, string, string]
 const say = (what: object) => console.log(JSON.stringify(what))
 
 const client = connect({ servers: servers.split(","), patience: 600_000 })
-const lock = await client.lock("lock", { lease: 500, patience: 600_000 })
+const lock = await client.lock("lock", { lease: Number(lease), patience: 600_000 })
 say({ token: lock.token })
 const before = await client.get("list")
 const after = `${before ?? ""}${name} `

@@ -37,7 +37,7 @@ test.each([
       (who, what) => void told.push(`${who} ${what}`)
     )
     expect(histories.found).toBe(found)
-    expect(told.includes("anna is refused: another client has taken the lock")).toBe(tokens)
+    expect(told.includes("anna is refused: the lock is no longer held with this token")).toBe(tokens)
     expect(await judged("list.jsonl", histories.list)).toBe(verdict)
     // Either way both have the lock at once: no lock that ends can help that.
     expect(await judged("lock.jsonl", histories.lock)).toBe("violated: acquire()")
