@@ -172,22 +172,14 @@ export const topics: ReadonlyArray<Topic> = [
     introduction:
       "A lock is a key that expires. Its value is the holder's [fencing token](10-locks.md#fencing-tokens), a number that grows with each acquisition.",
     rules: {
-      "Lock.Free": "A client acquires a lock only if the lock's key is absent.",
-      "Lock.Drawn":
-        "A token is drawn from a counter that no command can write. It therefore grows even if the lock's keys are deleted.",
+      "Lock.Free": "The operation `lock` stores a new token in the lock's key, but only if that key is absent.",
       "Lock.Greater":
-        "The client reads the latest token before it draws. Its acquisition fails if another client has stored a new one meanwhile.",
-      "Lock.Ticket":
-        "An absent token key cannot show that no other holder has come between. So the client then holds the lock with a ticket while it draws.",
+        "The entry that acquires a lock takes its token from the counter of session ids. No command can write that counter, so tokens grow even if all keys are deleted.",
       "Lock.Ends": "A lock expires unless its holder renews it, so a crashed holder blocks nobody forever.",
       "Lock.Mine":
         "A release works only while the lock still has the client's token. A former holder therefore cannot release its successor's lock.",
       "Lock.Fence":
-        "A write under a lock carries the token, and fails if a later token was issued. A holder that has paused cannot overwrite its successor's work.",
-      "Lock.Owner":
-        "An acquisition can record the name of its owner. A Redis client that retries then finds that the lock is its own, and gets the same token.",
-      "Lock.Ephemeral":
-        "An [ephemeral lock](../run/locks.md#ephemeral-locks) is its own fence, and so leaves no key behind. A name that has a token key stays an ordinary lock."
+        "A write or a renewal succeeds only while the lock's key has the client's token. A holder that has paused cannot overwrite its successor's work."
     }
   },
   {
@@ -200,12 +192,7 @@ export const topics: ReadonlyArray<Topic> = [
       "Epoch.Sessions": "A session's id is its entry's index plus an offset, which lifts the id above the epoch.",
       "Epoch.Shards": "A shard numbers its sessions with its own counter. A restore raises that counter to the epoch.",
       "Epoch.Travels": "A migrating shard takes its epoch to the next group.",
-      "Epoch.Tokens": "A client draws a token by opening a session, so tokens continue above the epoch too.",
-      "Epoch.Foreign": "A number in the token key that no lock can have stored is the user's, and the lock is refused.",
-      "Epoch.Checked":
-        "A client checks its new token against the epoch. A token from before a restore may have been issued twice, so the client drops it.",
-      "Epoch.Reissue":
-        "An owner that has held a lock since before a restore gets a new token when it asks for the lock again."
+      "Epoch.Tokens": "Tokens come from the counter of session ids, so they continue above the epoch too."
     }
   },
   {

@@ -1,6 +1,7 @@
 /** Generates docs/learn/store-rules.md: `node test/docs/storeRules.ts` writes the page. */
 import { globSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
+import { specFileOf } from "../../check/playground/ruleFiles.ts"
 import { topics } from "./storeRuleTexts.ts"
 import type { Topic } from "./storeRuleTexts.ts"
 import { wrapped } from "./wrapped.ts"
@@ -61,7 +62,7 @@ export const markedIds: ReadonlyArray<string> = [...new Set([...codeMarks, ...sp
 
 /** The operator with the name of the code's definition, for a rule that the specification does not mark. */
 const counterpart = ({ definition, path: code }: Place): Place => {
-  const path = `spec/${basename(code, ".ts")}.tla`
+  const path = specFileOf(code)
   const line = read(path).split("\n").findIndex((each) => definedIn(each) === definition) + 1
   if (line === 0) throw new Error(`${path} does not define ${definition}`)
   return { path, line, definition }
