@@ -3,7 +3,7 @@
 (* machine. A command is named by its session and its number. A state        *)
 (* S has the replicated state `kv`, the index of the last applied entry, and *)
 (* a history that only grows: each OK reply that was ever given.             *)
-EXTENDS Sessions
+EXTENDS Sessions, Issuing
 
 CONSTANTS Responses,         \* any set
           Offset(_),         \* a state's difference between a session's id and its index: 0 without an epoch
@@ -63,17 +63,27 @@ AtMostOnce(machine(_, _), S, entry, result) ==
           THEN SameData(result.kv, done) /\ reply.response = done.response
           ELSE SameData(result.kv, now)
 
+\* The store executes a lock with the token for the entry's number: the id of a session that this entry would open.
+IssuedAt(S, index, entry) ==
+  IF entry.request.type = "open" THEN entry ELSE [entry EXCEPT !.request.operation = Issued(@, index + Offset(S.kv))]
+
+\* Indexes rise, so a later entry has a greater number, also in a later epoch.
+OffsetNeverFalls(S, result) == Offset(result.kv) >= Offset(S.kv)
+
 \* The obligations "sessions" prove the theorems. An entry with an OK reply makes `isNew` false for ever, so at most
 \* one entry executes a command. The last theorem is about the store, whose `apply` could leave the shared rule.
 \* The obligations "sessions served" prove it of mapMachine in src/kv/Machine.ts too, which the server calls. They also
-\* show that an entry without a request, such as the start of an epoch, preserves the invariant and the data.
+\* show that an entry without a request, such as the start of an epoch, preserves the invariant and the data,
+\* and does not lower the offset.
 THEOREM OnceInvariant(NoneApplied)
 THEOREM \A S, index, entry :
           OnceInvariant(S) /\ index > S.index =>
             LET result == applyOn(AnyMachine, S.kv, index, entry)
-            IN OnceInvariant(AfterEntry(S, index, result)) /\ AtMostOnce(AnyMachine, S, entry, result)
+            IN /\ OnceInvariant(AfterEntry(S, index, result)) /\ OffsetNeverFalls(S, result)
+               /\ AtMostOnce(AnyMachine, S, entry, result)
 THEOREM \A S, index, entry :
           OnceInvariant(S) /\ index > S.index =>
             LET result == apply(S.kv, index, entry)
-            IN OnceInvariant(AfterEntry(S, index, result)) /\ AtMostOnce(storeMachine, S, entry, result)
+            IN /\ OnceInvariant(AfterEntry(S, index, result)) /\ OffsetNeverFalls(S, result)
+               /\ AtMostOnce(storeMachine, S, IssuedAt(S, index, entry), result)
 =============================================================================

@@ -1,5 +1,6 @@
 ----------------------------- MODULE ShardOnce ------------------------------
 (* A command takes effect at most once, however often its shard migrates.    *)
+(* Each lock of a shard gets a greater number than all earlier ones.         *)
 (*                                                                           *)
 (* Migration.tla proves that a shard has one content, `truth`, which only    *)
 (* Serve and edits change, and that all replies come from that content. This *)
@@ -37,7 +38,13 @@ Became(A, i, config, entry) ==
 TakesEffectOnce(A, entry, says, after) ==
   \A reply \in says :
     IF reply.status \in {"WRONG_GROUP", "LOCKED", "RESERVED"} THEN SameData(after.kv, A.content.kv)
-    ELSE AtMostOnce(storeMachine, AsLog(A), entry, [kv |-> after.kv, reply |-> reply])
+    ELSE AtMostOnce(storeMachine, AsLog(A), IssuedAt(AsLog(A), A.content.opened + 1, entry),
+                    [kv |-> after.kv, reply |-> reply])
+
+\* The counter never falls, and a lock with an OK reply uses up its number. So a later lock has a greater number.
+CounterNeverFalls(A, after) == after.opened >= A.content.opened
+LocksRaiseCounter(A, entry, says, after) ==
+  \A reply \in says : reply.status = "OK" /\ entry.request.operation.op = "lock" => after.opened > A.content.opened
 
 \* Transactions rely on these two: no command gets past an obstacle, and the ledger changes only by counting each write.
 StopsAtObstacles(A, entry, says) ==
@@ -54,7 +61,8 @@ MayOpen(A, i, config, opening) == TRUE
 AfterOpen(A, i, config, opening) == Became(A, i, config, opening)
 TrueOfOpen(A, i, config, opening) ==
   LET result == Served(A, i, config, opening)
-  IN TakesEffectOnce(A, opening, result.says, result.group.shards[opening.shard])
+      after == result.group.shards[opening.shard]
+  IN TakesEffectOnce(A, opening, result.says, after) /\ CounterNeverFalls(A, after)
 
 MayCommand(A, i, config, entry) == ForCommands(entry.request.session)
 AfterCommand(A, i, config, entry) == Became(A, i, config, entry)
@@ -62,6 +70,7 @@ TrueOfCommand(A, i, config, entry) ==
   LET result == Served(A, i, config, entry)
       after == result.group.shards[entry.shard]
   IN /\ TakesEffectOnce(A, entry, result.says, after)
+     /\ CounterNeverFalls(A, after) /\ LocksRaiseCounter(A, entry, result.says, after)
      /\ StopsAtObstacles(A, entry, result.says)
      /\ CountsWrites(A, entry, result.says, after)
 

@@ -6,7 +6,7 @@
 (* value and expiry time together are its cell. The tests evaluate each      *)
 (* formula of this module with the real functions. A clear is the exception: *)
 (* it names no key, and leaves no cell.                                      *)
-EXTENDS Map
+EXTENDS Issuing
 
 \* The two sources have different forms of tables. The translator supplies these views of them.
 CONSTANTS Absent,            \* no value, or no expiry time
@@ -48,6 +48,9 @@ IsExecuted(kv, time, op, done) ==
           /\ CellIn(done, k) = IF op.op = "clear" THEN NoCell
                                ELSE IF writes /\ k \in keysOf(op) THEN Changed(op, k, CellIn(kv, k), time)
                                ELSE CellIn(kv, k)
+
+\* Trusted: a token changes none of an operation's keys.
+NamesTheSameKeys(op, number) == keysOf(Issued(op, number)) = keysOf(op)
 
 (* Trusted: Commit's swap has the effect of the whole swap, if that has been accepted. *)
 

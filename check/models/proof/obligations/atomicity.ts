@@ -14,7 +14,7 @@ import type { Forms } from "./Forms.ts"
 import { inductiveObligations } from "./inductive.ts"
 import type { Obligation } from "./Obligation.ts"
 import { firstOutcome, inField, nextOutcome, repliesOfServe, votes, wordIn } from "./results.ts"
-import { anyObject, anySet, total } from "./stores.ts"
+import { anyLock, anyObject, anyOperation, anySet, anyTokens, total } from "./stores.ts"
 import type { Request } from "./Theory.ts"
 import { anyTables, constant, everything } from "./unknowns.ts"
 
@@ -55,6 +55,9 @@ const anyState = ({ idOf, keys, kv, ledger, shards }: Forms): Value => {
   })
 }
 
+const anyCommand = (operation: Value): Value =>
+  anyObject("command", [], { session: "Int", seq: "Int", first: "Int" }, { type: word("command"), operation })
+
 /** What the translator says if `Transact` has no case for a request, in each source. */
 const noCase = /^the function must end in `return`|^a CASE needs OTHER/
 
@@ -90,8 +93,6 @@ export const atomicityObligations = (request: Request): Iterable<Obligation> => 
   const { file, given, idOf, keys, kv, shards } = forms
   const state = anyState(forms)
   const swapSorts = { from: Opaque, to: Opaque, lives: Opaque, until: Opaque }
-  // `rest` stands for all other fields.
-  const operation = anyObject("operation", [], { op: "Word", key: "Word", rest: "Word" })
   return inductiveObligations(request, {
     module: "Atomicity",
     topic: "atomicity",
@@ -102,15 +103,12 @@ export const atomicityObligations = (request: Request): Iterable<Obligation> => 
       kv: kv("kv.given", []),
       keys: anySet("keys.given", [], keys),
       opening: anyObject("opening", [], { timeout: "Int" }, { type: word("open") }),
-      command: anyObject(
-        "command",
-        [],
-        { session: "Int", seq: "Int", first: "Int" },
-        { type: word("command"), operation }
-      )
+      command: anyCommand(anyOperation),
+      lock: anyCommand(anyLock)
     },
     given: (evaluator) => ({
       ...cellConstants,
+      ...anyTokens,
       Key: () => everything(keys),
       Words: () => everything("Word"),
       Timeout: () => constant("Timeout", "Int"),

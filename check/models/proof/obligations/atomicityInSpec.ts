@@ -1,5 +1,5 @@
 /** The state of spec/proof/Atomicity.tla in the forms of the specification, and what the proof trusts of its rules. */
-import { asOpaque, homeOf, isOverdue, lasting, noRow, objectOf, Opaque, shown, slotIn } from "../code/kv/index.ts"
+import { asOpaque, homeOf, isOverdue, lasting, noRow, objectOf, Opaque, slotIn } from "../code/kv/index.ts"
 import {
   and,
   eq,
@@ -98,10 +98,13 @@ const ledger: Forms["ledger"] = (shard) =>
     }
   )
 
-const valueIn = (data: Value, key: Value): Term => {
+/** The view of a value of the map. `none` stands for Nil. */
+const viewOf = (data: Value, key: Value, none: Term): Term => {
   const value = asTerm(apply(data, [asTerm(key)]), "Id")
-  return value === nil ? noRow : ite(eq(value, nil), noRow, asOpaque(value))
+  return value === nil ? none : ite(eq(value, nil), none, asOpaque(value))
 }
+
+const valueIn = (data: Value, key: Value): Term => viewOf(data, key, noRow)
 
 const endIn = (ends: Value, key: Value): Term => {
   const { at, domain } = asFunction(ends)
@@ -184,7 +187,7 @@ export const inSpec: Forms = {
     keysOf: (op) => anySet("keysOf", [asOpaque(op!())], "Word"),
     isReserved: uninterpreted("isReserved", "Bool"),
     readValue: (_store, key) => orNil("readValue", [asTerm(key!())], "Bool"),
-    visibleValue: (store, key) => shown(key!(), valueIn(field(store!(), "data"), key!())),
+    valueOf: (data, key) => viewOf(data!(), key!(), nullCell),
     lastingText: (store, time, key) =>
       lasting(valueIn(field(store!(), "data"), key!()), endIn(field(store!(), "ends"), key!()), time!()),
     versionOf: (store, keys) =>

@@ -1,5 +1,5 @@
 /** The constants of spec/proof/Swaps.tla and OneStore.tla that both sources share, and the trusted `executeAt`. */
-import { anyFunction, asOpaque, isOverdue, lasting, noRow, objectOf, Opaque, shown } from "../code/kv/index.ts"
+import { anyFunction, asOpaque, isOverdue, lasting, noRow, objectOf, Opaque } from "../code/kv/index.ts"
 import { and, described, eq, forall, not, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFormula, asNumber, asTerm, field, fingerprint, nil } from "../symbolic/index.ts"
@@ -37,7 +37,6 @@ export const cellConstants: Scope = {
   Written: (op, key, value) => anyFunction("Written")([op!(), key!(), value!()]),
   EndAfter: (op, key, cell, time) => anyFunction("EndAfter")([op!(), key!(), ...partsOf(cell!), time!()]),
   Answers: (op, value, response) => anyFunction("Answers", "Bool")([op!(), value!(), response!()]),
-  Shown: (key, value) => shown(key!(), asTerm(value!())),
   Lasting: (cell, time) => lasting(...partsOf(cell!), time!()),
   livesOf: (swap) => field(swap!(), "lives")
 }

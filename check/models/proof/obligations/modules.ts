@@ -14,6 +14,7 @@ export const proofModules: readonly string[] = [
   "Served",
   "Folds",
   "Tails",
+  "Issuing",
   "Once",
   "Swaps",
   "Decisions",

@@ -6,7 +6,7 @@ import type { Operator, Rec, Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
 import { checkResults, inField, sessionStatuses, statusIn } from "./results.ts"
-import { anyStore, executeAt, Nullable, sessionsInSpec, symbols } from "./stores.ts"
+import { anyLock, anyOperation, anyStore, anyTokens, executeAt, Nullable, sessionsInSpec, symbols } from "./stores.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { anyFunction, constant, everything } from "./unknowns.ts"
@@ -28,30 +28,36 @@ const requests: Record<string, Rec["fields"]> = {
   command: symbols("request", { session: "Int", seq: "Int", first: "Int" })
 }
 
+const anyEntry = (type: string, operation?: Value): Value =>
+  record({
+    ...symbols("entry", { time: "Int" }),
+    request: () => record({ type: () => word(type), ...requests[type], ...operation && { operation: () => operation } })
+  })
+
+/** A kind of entry, with the conditions that define it. */
+type Kind = readonly [name: string, entry: Value, ...given: string[]]
+
 // The theorem is proved of the shared rule with any machine, of the store's instance, and of the served machine.
 const shared = {
   topic: "sessions",
-  machine: "AnyMachine",
+  goal: "AtMostOnce(AnyMachine, S, entry, result)",
   result: "applyOn(AnyMachine, S.kv, index, entry)",
   // An operation without structure: the reader refuses a shared rule that looks into it.
-  operation: (): Value => symbol("operation", [], "Word")
+  kinds: [["open", anyEntry("open")], ["command", anyEntry("command", symbol("operation", [], "Word"))]] as Kind[]
 }
 const store = {
   topic: "sessions store",
-  machine: "storeMachine",
+  goal: "AtMostOnce(storeMachine, S, IssuedAt(S, index, entry), result)",
   result: "apply(S.kv, index, entry)",
-  // `rest` stands for all other fields.
-  operation: (): Value => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
+  kinds: [
+    ["open", anyEntry("open")],
+    ["command", anyEntry("command", anyOperation), `entry.request.operation.op # "lock"`],
+    ["lock", anyEntry("command", anyLock)]
+  ] as Kind[]
 }
 const served = { ...store, topic: "sessions served", result: "ServedRequest(S.kv, index, entry)" }
 
-const anyEntry = (type: string, operation: () => Value): Value =>
-  record({
-    ...symbols("entry", { time: "Int" }),
-    request: () => record({ type: () => word(type), ...requests[type], ...type === "command" && { operation } })
-  })
-
-/** The theorem is proved once for each of `requests`, so the code may declare or test no other type. */
+/** The theorem is proved of each type in `requests`, so the code may declare or test no other type. */
 const checkRequestTypes = (sources: Sources): void => {
   const file = "src/kv/Sessions.ts"
   for (const [n, line] of sources.read(file).split("\n").entries()) {
@@ -67,6 +73,7 @@ export function* sessionObligations(request: Request): Generator<Obligation> {
   const theory = new Theory(request, "Once", {
     Key: () => everything("Word"),
     Responses: () => everything(Nullable),
+    ...anyTokens,
     ...source === "spec" ? { AnyMachine, ...sessionsInSpec } : sessionRulesOf(sources)
   })
   const [reply, noReply] = [inField("reply", statusIn(sessionStatuses)), inField("reply", statusIn(["NONE"]))]
@@ -77,18 +84,17 @@ export function* sessionObligations(request: Request): Generator<Obligation> {
   })
   const claim = { facts: new Map(), source }
   yield* theory.claim("sessions start", { ...claim, goal: "OnceInvariant(NoneApplied)" })
-  const step = (topic: string, entry: Value, result: string, goal: string): ReadonlyArray<Obligation> =>
+  const step = (topic: string, entry: Value, result: string, goal: string, given: string[] = []): Obligation[] =>
     theory.claim(topic, {
       ...claim,
       values: { S: anyState(source), index: constant("entry.index", "Int"), entry },
-      given: ["OnceInvariant(S)", "index > S.index"],
-      goal: `LET result == ${result} IN OnceInvariant(AfterEntry(S, index, result)) /\\ ${goal}`,
+      given: ["OnceInvariant(S)", "index > S.index", ...given],
+      goal: `LET result == ${result} IN OnceInvariant(AfterEntry(S, index, result)) /\\ ${goal}`
+        + " /\\ OffsetNeverFalls(S, result)",
       depth: 2
     })
-  for (const { machine, operation, result, topic } of source === "spec" ? [shared, store] : [shared, store, served]) {
-    for (const type of Object.keys(requests)) {
-      yield* step(`${topic} ${type}`, anyEntry(type, operation), result, `AtMostOnce(${machine}, S, entry, result)`)
-    }
+  for (const { goal, kinds, result, topic } of source === "spec" ? [shared, store] : [shared, store, served]) {
+    for (const [name, entry, ...given] of kinds) yield* step(`${topic} ${name}`, entry, result, goal, given)
   }
   if (source === "spec") return
   const goal = "OnceInvariant([NoneApplied EXCEPT !.kv = ServedInit])"

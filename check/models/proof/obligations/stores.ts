@@ -1,20 +1,8 @@
 /** Arbitrary tables, lists and stores. Each is a different one for different `args`. Only types are assumed. */
-import { Contents, objectOf } from "../code/kv/index.ts"
+import { asOpaque, Contents, objectOf, tokenFor } from "../code/kv/index.ts"
 import { and, eq, ite, le, number, some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import {
-  asFunction,
-  asNumber,
-  asRecord,
-  asTerm,
-  field,
-  image,
-  isRecord,
-  range,
-  record,
-  sequence,
-  setWhere
-} from "../symbolic/index.ts"
+import { asFunction, asNumber, asTerm, field, image, range, record, sequence, setWhere } from "../symbolic/index.ts"
 import type { Fun, Operator, Rec, Scope, Sets, Value } from "../symbolic/index.ts"
 import type { Source } from "./Obligation.ts"
 import { everything } from "./unknowns.ts"
@@ -32,6 +20,15 @@ export const anyObject = (
   sorts: Record<string, string>,
   more: Readonly<Record<string, Value>> = {}
 ): Rec => ({ kind: "record", fields: { ...symbols(name, sorts, args), ...objectOf(more).fields } })
+
+/** Any operation of the map, including a lock. `rest` stands for all other fields, such as a token in the request. */
+export const anyOperation: Rec = anyObject("operation", [], { op: "Word", key: "Word", lease: "Int", rest: "Word" })
+
+/** Any lock. Z3 needs fewer steps for locks and for all other operations than for both at once. */
+export const anyLock: Rec = { kind: "record", fields: { ...anyOperation.fields, op: () => word("lock") } }
+
+/** What spec/proof/Issuing.tla takes for given, in both sources. */
+export const anyTokens: Scope = { tokenFor: (n) => tokenFor([n!()]) }
 
 /** Any set of terms of one sort. It also stands for a list of them. */
 export const anySet = (name: string, args: readonly Term[], sort: string): Sets =>
@@ -92,9 +89,8 @@ const keyOf = (table: Value, name: string): Term => {
 
 /** The proof assumes only that the specification's `executeAt` is a function of its arguments. */
 export const executeAt: Operator = (time, ends, data, operation) => {
-  const fields = isRecord(operation()) ? asRecord(operation()).fields : { whole: operation }
-  const parts = Object.entries(fields).flatMap(([name, part]) => [word(name), asTerm(part())])
-  const call = some("call", "Word", [asNumber(time()), keyOf(ends(), "inEnds"), keyOf(data(), "inData"), ...parts])
+  const tables = [keyOf(ends(), "inEnds"), keyOf(data(), "inData")]
+  const call = some("call", "Word", [asNumber(time()), ...tables, asOpaque(operation())])
   return record({ ...anyMap("executed", [call]), ...symbols("executed", { response: Nullable }, [call]) })
 }
 

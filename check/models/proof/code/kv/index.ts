@@ -36,8 +36,8 @@ export {
   lasting,
   opaqueLedgers,
   opaqueStores,
-  shown,
   slotIn,
+  tokenFor,
   trusted,
   trustedInShards
 } from "./trusted.ts"

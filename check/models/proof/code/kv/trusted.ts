@@ -55,6 +55,9 @@ export const executeAt = ([time, ends, data, operation]: readonly Datum[]): Valu
 
 export const hasEpochPrefix = ([key]: readonly Datum[]): Term => symbol("hasEpochPrefix", [toTerm(key, "Word")], "Bool")
 
+/** Any function of the number. */
+export const tokenFor = anyFunction("tokenFor", "Word")
+
 /** Any response. One step reads one epoch, so the epoch need not be an argument. */
 const readValue = ([kv, key]: readonly Datum[]): Term =>
   symbol("readValue", [contentsOf(field(toValue(kv), "data")), toTerm(key, "Word")], "Id")
@@ -90,6 +93,7 @@ const decoder = (part: keyof Decoded): Callable => ([entry]) =>
 export const trusted: ReadonlyMap<string, Datum> = new Map<string, Datum>([
   ["Math.max", (args) => extreme("Max", setOf(args.map((arg) => toTerm(arg, "Int"))))],
   ["kv/Map.executeAt", executeAt],
+  ["kv/Locks.tokenFor", tokenFor],
   ["kv/Epochs.hasEpochPrefix", hasEpochPrefix],
   ["kv/Epochs.readValue", readValue],
   ["kv/Epochs.epochIn", decoder("epoch")],
@@ -131,15 +135,10 @@ export const bucketOf = anyFunction("bucketOf")
 
 export const keysOf = (operation: Value): Sets => elementsOf(anyFunction("keysOf")([operation]))
 
-/** What a read returns for a key with this value. One step reads one epoch, so the epoch need not be an argument. */
-export const shown = (key: Datum, value: Term): Term => anyFunction("Shown")([key, value])
-
 /** What a read returns for a value and its expiry time, at a log time. */
 export const lasting = (value: Datum, end: Datum, time: Datum): Term => anyFunction("Lasting")([value, end, time])
 
 const rowIn = (kv: Datum, table: "data" | "ends", key: Datum): Term => rowOf(field(fromCode(kv), table), asOpaque(key))
-
-const visibleValue: Callable = ([kv, key]) => shown(key, rowIn(kv, "data", key))
 
 const lastingText: Callable = ([kv, time, key]) => lasting(rowIn(kv, "data", key), rowIn(kv, "ends", key), time)
 
@@ -187,11 +186,10 @@ export const trustedInShards: Readonly<Record<string, Pinned>> = {
   "shards/Ledger.bucketOf": { digest: "d03e169c88e2", meaning: bucketOf },
   "shards/Ledger.homeOf": { digest: "764b4f92d946", meaning: ([id]) => homeOf(toTerm(id, "Int")) },
   "shards/Ledger.slotOf": { digest: "6ecf75878114", meaning: slotOf },
-  "kv/Epochs.visibleValue": { digest: "c4893d1dfce1", meaning: visibleValue },
   "kv/expiringKeys.isDoubtful": { digest: "0456e902585f", meaning: isDoubtful },
   "kv/expiringKeys.lastingText": { digest: "d13377a1d48c", meaning: lastingText },
   "kv/Map.keysOf": { digest: "91ddb42d2197", meaning: anyFunction("keysOf") },
-  "kv/Map.livesOf": { digest: "abb4445dd115", meaning: anyFunction("livesOf") }
+  "kv/Map.livesOf": { digest: "dae9a31d3e03", meaning: anyFunction("livesOf") }
 }
 
 export const checkDigests = (definitions: Definitions): void => {

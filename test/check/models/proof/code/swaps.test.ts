@@ -5,13 +5,12 @@ import { Evaluator, setOf, tableOf } from "../../../../../check/models/proof/con
 import { proofModules, textsOf } from "../../../../../check/models/proof/obligations/modules.ts"
 import { Modules } from "../../../../../check/models/proof/tla/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { visibleValue } from "../../../../../src/kv/Epochs.ts"
 import { isDoubtful, lastingText } from "../../../../../src/kv/expiringKeys.ts"
 import { executeAt, keysOf, livesOf } from "../../../../../src/kv/Map.ts"
 import * as Table from "../../../../../src/kv/Table.ts"
 import { versionOf, withWrites } from "../../../../../src/shards/Intents.ts"
 import { bucketOf, EmptyLedger, homeOf, slotOf, transactionId } from "../../../../../src/shards/Ledger.ts"
-import { absent, cellMeanings, randomOperation, randomSwap } from "../concrete/cells.ts"
+import { cellMeanings, randomOperation, randomSwap } from "../concrete/cells.ts"
 import { edited } from "../edited.ts"
 
 const random = new Random(1)
@@ -64,6 +63,11 @@ describe.each(Object.entries(sources))("Swaps.tla is true of the %s:", (_, { exe
       expect(evaluator.call("IsExecuted", inSpec(kv), time, op, done), JSON.stringify([kv, op])).toBe(true)
     }
     expect(unmet(evaluator)).toEqual([])
+  })
+
+  test("a token changes none of a lock's keys", () => {
+    const evaluator = evaluatorOf()
+    for (const key of keys) expect(evaluator.call("NamesTheSameKeys", { op: "lock", key, lease: 2 }, 7)).toBe(true)
   })
 
   test("the swap of Commit has the effect of the whole swap", () => {
@@ -160,7 +164,6 @@ describe("The reader of the code trusts that", () => {
       const { data, ends } = inSpec(kv)
       expect(isDoubtful(kv, time, read)).toBe(read.some((key) => IsOverdue(EndIn(ends, key), time)))
       for (const key of read) {
-        expect(visibleValue(kv, key) ?? absent).toBe(ValueIn(data, key))
         const cell = `${ValueIn(data, key)} ${EndIn(ends, key)} ${time}`
         if (!results.has(cell)) results.set(cell, lastingText(kv, time, key))
         expect(lastingText(kv, time, key)).toBe(results.get(cell))

@@ -58,7 +58,6 @@ const constantsOf = (random, conditionPercent) => {
     Head: (list) => list[0],
     Tail: (list) => list.slice(1),
     SelectSeq: (list, keeps) => list.filter((x) => keeps(x)),
-    Shown: (_, value) => value === absent ? null : value,
     Lasting: ({ end, value }, time) => value === absent ? null : `${time} ${end === absent ? "" : end} ${value}`,
     Checked: (voted) => ({ ...voted, isDefined: voted.store !== null }),
     Results: ({ status, values, version }) => ({
@@ -93,6 +92,7 @@ const candidates = (random, A, step) => {
   ])
   const others = [
     ["Command", shard, time, command],
+    ["Lock", shard, time, { ...command, operation: { op: "lock", key: random.of(keys), lease: 2 } }],
     ["Carry", shard, { ...A.stores.at([shard]).kv, time: A.time.at([shard]) + random.below(2) }],
     ["Read", shard, time, setOf(keys)],
     ["Get", shard, time],

@@ -22,6 +22,8 @@ const Written = (op, key, value) => {
       return `${orNull(value) ?? ""}${op.value}`
     case "add":
       return sum(op, value) ?? value
+    case "lock":
+      return value === absent ? op.token : value
     case "cas":
       return orNull(value) === op.from ? op.to ?? absent : value
     default:
@@ -30,6 +32,7 @@ const Written = (op, key, value) => {
 }
 
 const EndAfter = (op, key, { end, value }, time) => {
+  if (op.op === "lock") return value === absent ? time + op.lease : end
   const life = pairsFor(op.lives, key).at(-1)
   const isNew = op.op === "swap"
     ? pairsFor(op.to, key).length > 0
@@ -41,6 +44,7 @@ const EndAfter = (op, key, { end, value }, time) => {
 const answers = {
   get: (_, value) => orNull(value),
   add: sum,
+  lock: (op, value) => value === absent ? op.token : null,
   cas: (op, value) => orNull(value) === op.from,
   delete: (_, value) => value !== absent
 }
@@ -92,6 +96,7 @@ export const randomOperation = (random, keys) => {
     { op: "cas", key, from: value, to: null },
     { op: "remove", keys: [key, random.of(keys)] },
     { op: "clear" },
+    { op: "lock", key, lease: 2, token: "7" },
     ...[10, 20, 40].map((percent) => randomSwap(random, keys, percent))
   ])
 }

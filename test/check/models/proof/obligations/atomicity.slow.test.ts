@@ -107,6 +107,7 @@ describe.skipIf(!solver).each(sources)(`Atomic commit, of the %s${withoutSolver}
     ["Decide", `~ Writes(A, x, shard, "decide", time)`],
     ["Commit", `~ Writes(A, x, shard, "commit", time)`],
     ["Command", "~ Executes(A, shard, time, command)"],
+    ["Lock", "~ Executes(A, shard, time, lock)"],
     ["Read", `~ Looked(A, shard, time, keys, "versioned").isSeen`],
     ["Confirm", "ReadKeys(shard) = {}"]
   ])("does not prove that %s has no effect", (action, claim) => {
@@ -180,6 +181,23 @@ describe.skipIf(!solver)(`Atomic commit, of edited code${withoutSolver}`, () => 
       group,
       "touchesKeys ? keysOf",
       `touchesKeys && request.operation.op !== "get" ? keysOf`
+    ]],
+    ["`lock` ignores intents", "Lock / TrueOfLock", [
+      group,
+      "touchesKeys ? keysOf",
+      `touchesKeys && request.operation.op !== "lock" ? keysOf`
+    ]],
+    ["`lock` overwrites its key", "Lock / MapIsStored", ["src/kv/Locks.ts", `{ op: "lock",`, `{ op: "put",`]],
+    ["`lock` gets another key", "Lock / MapIsStored", ["src/kv/Locks.ts", `"lock", key,`, `"lock", key: "other",`]],
+    ["`lock` raises no version", "Lock / SeenStays", [
+      group,
+      "undefined && hasWritten",
+      "undefined && hasWritten && !isNumbered(request)"
+    ]],
+    ["a read returns another key's value", "Read / TrueOfRead", [
+      "src/kv/Reads.ts",
+      "valueOf(kv.data, key)",
+      `valueOf(kv.data, "other")`
     ]],
     ["`clear` ignores locks", "Command / TrueOfCommand", [access, "anyBlocker(shard.ledger)", "undefined"]],
     ["the second round of a read ignores locks", "Confirm / TrueOfConfirm", [

@@ -51,6 +51,38 @@ describe.skipIf(!solver)(`mapMachine.apply${withoutSolver}`, () => {
       ["src/kv/Epochs.ts", "Math.max(proposed, sessionIdAt(kv, index))", "proposed"]
     ],
     [
+      "lets an epoch lower the numbers of tokens",
+      "epoch / OffsetNeverFalls",
+      ["src/kv/Epochs.ts", "Math.max(proposed, sessionIdAt(kv, index))", "proposed"]
+    ],
+    ["gives a lock another key", "lock / AtMostOnce", ["src/kv/Locks.ts", `"lock", key,`, `"lock", key: "other",`]],
+    ["gives a lock another lease", "lock / AtMostOnce", [
+      "src/kv/Locks.ts",
+      "key, lease, token",
+      "key, lease: 1, token"
+    ]],
+    ["turns a lock into a put", "lock / AtMostOnce", ["src/kv/Locks.ts", `{ op: "lock",`, `{ op: "put",`]],
+    [
+      "gives a lock another session",
+      "lock / AtMostOnce",
+      ["src/kv/Locks.ts", "{ ...request, op", "{ ...request, session: 1, op"]
+    ],
+    [
+      "gives a lock another sequence number",
+      "lock / AtMostOnce",
+      ["src/kv/Locks.ts", "{ ...request, op", "{ ...request, seq: number, op"]
+    ],
+    [
+      "gives a lock a number without the epoch",
+      "lock / AtMostOnce",
+      ["src/kv/Sessions.ts", "Numbered(entry, sessionIdAt(kv, index))", "Numbered(entry, index)"]
+    ],
+    [
+      "turns each command into a lock",
+      "command / AtMostOnce",
+      ["src/kv/Locks.ts", ` || request.operation.op !== "lock") return`, ") return"]
+    ],
+    [
       "drops the data at an entry without a request",
       "other / SameData",
       ["src/kv/Machine.ts", "return { state, reply:", "return { state: { ...state, data: Table.empty }, reply:"]
