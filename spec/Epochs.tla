@@ -1,173 +1,122 @@
 -------------------------------- MODULE Epochs --------------------------------
-(* Session ids and fencing tokens through restores: also of one backup      *)
-(* twice, and of an older backup after a newer one. Each step is an entry   *)
-(* or a read of one log. The old cluster has stopped before the restored    *)
-(* one reads the clock. The rules are those of EpochRules, ShardEpochs and  *)
-(* LockRules. Twin of check/models/shards/Epochs.ts.                        *)
-(* Abstract on purpose: a state keeps only its numbers. Each step builds a  *)
-(* store from them, applies a rule, and reads the numbers back.             *)
+(* Session ids and fencing tokens through retries, expiry, deletes,         *)
+(* migrations and restores: also of one backup twice, and of an older       *)
+(* backup after a newer one. Each request is an entry for `apply`, or for   *)
+(* `Serve` in a shard. The old cluster has stopped before the restored one  *)
+(* reads the clock. Twin of check/models/shards/Epochs.ts.                  *)
 EXTENDS Integers, Sequences, TLC
 
 CONSTANTS Nil,
-          Sharded,  \* whether the state is a shard, which counts its sessions itself
-          Budgets   \* what may happen: [opens, takes, asks, flushes, backups, restores]
+          Sharded,  \* whether the state is a shard, which has its own counter
+          Budgets   \* what may happen: [opens, takes, retries, others, backups, restores]
 
-Key == {"lock", "token", "owner", "epoch_"}
+Key == {"lock", "epoch_"}
 Store == INSTANCE ShardEpochs WITH LockOf <- [key \in Key |-> key], Shards <- 1
-Lock == INSTANCE LockRules WITH Lease <- 1
 
 \* No cluster issues more numbers than its lifetime allows, and each one lives for a millisecond.
-ASSUME Budgets.opens + Budgets.takes + Budgets.asks + Budgets.restores < Store!numbersPerMs
+ASSUME Budgets.opens + 2 * Budgets.takes + Budgets.retries + 2 * Budgets.others + Budgets.restores < Store!numbersPerMs
 
-(* A state has one lock. Its keys hold tokens or a ticket, and 0 stands for an absent key. *)
+(* One lock, and one client that outlives the restores. *)
 
-InitState ==
-  [count  |-> 0,  \* the index of the latest entry that counts, or the sessions that a shard has opened
-   epoch  |-> 0,
-   offset |-> 0,
-   keys   |-> [lock |-> 0, greatest |-> 0, owner |-> 0]]
-
-stored(token) == IF token = 0 THEN Nil ELSE token
-
-kvOf(x) ==
-  [Store!InitKV EXCEPT !.restored = [epoch |-> x.epoch, offset |-> x.offset],
-                       !.data["lock"] = stored(x.keys.lock), !.data["token"] = stored(x.keys.greatest),
-                       !.data["owner"] = IF x.keys.owner = 0 THEN Nil ELSE <<x.keys.owner, "owner">>]
-
-contentOf(x) == [opened |-> x.count, kv |-> kvOf(x)]
-
-stateOf(content) ==
-  LET data == content.kv.data
-      tokenAt(key) == IF data[key] = Nil THEN 0 ELSE data[key]
-  IN [count |-> content.opened, epoch |-> content.kv.restored.epoch, offset |-> content.kv.restored.offset,
-      keys |-> [lock |-> tokenAt("lock"), greatest |-> tokenAt("token"), owner |-> IF data["owner"] = Nil THEN 0 ELSE data["owner"][1]]]
-
-(* One client of the library, and one that asks for the lock by its name. Both outlive the restores. *)
-
-VARIABLES state,
+VARIABLES state,    \* a shard's content. Without shards, `opened` is the index of the latest entry.
           backups,  \* a sequence of states
           now,      \* the wall clock
-          seen,     \* <<greatest>>, as the library has read it to take the lock
-          drawn,    \* the number that it has drawn; else 0
-          taken,    \* the token by which it has taken the lock, until it has checked the epoch again; else 0
-          issued,   \* by kind: the numbers that clients were told by the present cluster
-          ceiling,  \* by kind: the greatest number that an earlier cluster has told anybody
+          session,  \* the client's latest; 0: it has none
+          asked,    \* its latest `lock` command, or Nil
+          heard,    \* the present cluster's latest reply to that command, or Nil
+          granted,  \* the tokens that any cluster has given to that command
+          issued,   \* by kind: the numbers that the present cluster has issued. A token counts by its number.
+          ceiling,  \* by kind: the greatest number that an earlier cluster has issued
           repeated, \* whether the present cluster has issued a number twice
           left
-vars == <<state, backups, now, seen, drawn, taken, issued, ceiling, repeated, left>>
+vars == <<state, backups, now, session, asked, heard, granted, issued, ceiling, repeated, left>>
 
 NothingIssued == [session |-> {}, token |-> {}]
 
 Init ==
-  /\ state = InitState /\ backups = <<>> /\ now = 0 /\ seen = <<>> /\ drawn = 0 /\ taken = 0 /\ left = Budgets
+  /\ state = IF Sharded THEN [ledger |-> Store!EmptyLedger] @@ Store!InitShard ELSE Store!InitShard
+  /\ backups = <<>> /\ now = 0 /\ session = 0 /\ asked = Nil /\ heard = Nil /\ granted = {} /\ left = Budgets
   /\ issued = NothingIssued /\ ceiling = [session |-> 0, token |-> 0] /\ repeated = FALSE
 
 Spend(budget) == left[budget] > 0 /\ left' = [left EXCEPT ![budget] = @ - 1]
-Tell(kind, n) == issued' = [issued EXCEPT ![kind] = @ \cup {n}]
-Issue(kind, n) == Tell(kind, n) /\ repeated' = (repeated \/ n \in issued[kind])
 
-succeeds(x, swap) == Store!execute(kvOf(x).data, swap).response
-after(x, operation) == stateOf([contentOf(x) EXCEPT !.kv.data = Store!execute(@, operation).data])
+Issue(kind, numbers) ==
+  /\ issued' = [issued EXCEPT ![kind] = @ \cup numbers]
+  /\ repeated' = (repeated \/ numbers \cap issued[kind] # {})
 
-\* The state after an entry that opens a session, and that session's id.
-opened(x) ==
-  LET entry == [shard |-> 1, time |-> 0, request |-> [type |-> "open", timeout |-> 1]]
-      group == [Store!InitGroup EXCEPT !.config = [num |-> 1, groups |-> {1}, holder |-> <<1>>], !.shards = <<contentOf(x)>>]
+\* The state after the request's entry, and the reply. Log time advances by `elapsed`.
+logged(x, request, elapsed) ==
+  LET entry == [shard |-> 1, time |-> x.kv.time + elapsed, request |-> request]
+      group == [Store!InitGroup EXCEPT !.config = [num |-> 1, groups |-> {1}, holder |-> <<1>>], !.shards = <<x>>]
       served == Store!Serve(group, 1, entry)
-      done == Store!apply(kvOf(x), x.count + 1, entry)
-  IN [state |-> stateOf(IF Sharded THEN served.group.shards[1] ELSE [opened |-> x.count + 1, kv |-> done.kv]),
-      session |-> (IF Sharded THEN CHOOSE reply \in served.says : TRUE ELSE done.reply).session]
+      done == Store!apply(x.kv, x.opened + 1, entry)
+  IN IF Sharded THEN [state |-> served.group.shards[1], reply |-> CHOOSE reply \in served.says : TRUE]
+     ELSE [state |-> [opened |-> x.opened + 1, kv |-> done.kv], reply |-> done.reply]
 
-\* The epoch, as a `get` in the log returns it.
-readEpoch ==
-  LET command == [session |-> 1, seq |-> 1, first |-> 1, operation |-> [op |-> "get", key |-> "epoch_"]]
-      text == Store!Execute(Store!OpenSession(kvOf(state), 1, 1).kv, command).reply.response
-  IN IF text = Nil THEN 0 ELSE CHOOSE n \in 1..9999 : ToString(n) = text
-
-ticket == Lock!ticketOf(1)
+opened == logged(state, [type |-> "open", timeout |-> 1000], 0)
+commandOf(id, seq, operation) == [type |-> "command", session |-> id, seq |-> seq, first |-> seq, operation |-> operation]
 
 OpenAction(c) ==
   /\ Spend("opens")
-  /\ state' = opened(state).state /\ Issue("session", opened(state).session)
-  /\ UNCHANGED <<backups, now, seen, drawn, taken, ceiling>>
+  /\ state' = opened.state /\ session' = opened.reply.session /\ Issue("session", {session'})
+  /\ UNCHANGED <<backups, now, asked, heard, granted, ceiling>>
 
-\* The library reads the greatest token of a free lock, and holds the lock with a ticket if it needs one.
-ReadAction(c) ==
-  /\ seen = <<>> /\ taken = 0 /\ state.keys.lock = 0 /\ Spend("takes")
-  /\ seen' = <<state.keys.greatest>>
-  /\ state' = IF Lock!needsTicket(Nil, stored(state.keys.greatest)) THEN after(state, Lock!Hold(ticket)) ELSE state
-  /\ UNCHANGED <<backups, now, drawn, taken, issued, ceiling, repeated>>
-
-DrawAction(c) ==
-  /\ seen # <<>> /\ drawn = 0
-  /\ state' = opened(state).state /\ drawn' = Lock!drawnFrom(opened(state).session)
-  /\ UNCHANGED <<backups, now, seen, taken, issued, ceiling, repeated, left>>
+\* A token in the reply is issued, unless this command already had it.
+Send(command, had) ==
+  LET done == logged(state, command, 0)
+      tokens == IF done.reply.status # "OK" \/ done.reply.response = Nil THEN {}
+                ELSE {CHOOSE n \in 0..9999 : Store!tokenFor(n) = done.reply.response}
+  IN /\ state' = done.state /\ asked' = command /\ heard' = done.reply /\ granted' = had \cup tokens
+     /\ Issue("token", tokens \ had)
+     /\ UNCHANGED <<backups, now, session, ceiling>>
 
 TakeAction(c) ==
-  /\ drawn > 0 /\ seen' = <<>> /\ drawn' = 0
-  /\ LET greatest == stored(seen[1])
-         token == Lock!tokenFor(drawn, greatest)
-         swap == Lock!Take(IF Lock!needsTicket(Nil, greatest) THEN ticket ELSE Nil, greatest, token, "token")
-     IN state' = after(state, swap) /\ taken' = IF succeeds(state, swap) THEN token ELSE 0
-  /\ UNCHANGED <<backups, now, issued, ceiling, repeated, left>>
+  /\ session > 0 /\ Spend("takes")
+  /\ Send(commandOf(session, IF asked = Nil THEN 1 ELSE asked.seq + 1, [op |-> "lock", key |-> "lock", lease |-> 1]), {})
 
-\* The library reads the epoch, and hands out the token or drops it.
-CheckAction(c) ==
-  /\ taken > 0 /\ taken' = 0
-  /\ IF Lock!isCurrent(taken, readEpoch) THEN Issue("token", taken) ELSE UNCHANGED <<issued, repeated>>
-  /\ UNCHANGED <<state, backups, now, seen, drawn, ceiling, left>>
+RetryAction(c) == asked # Nil /\ Spend("retries") /\ Send(asked, granted)
 
-\* LOCKSTEP.LOCK, as one step, because no server outlives a restore. An owner that keeps its lock is told the same token again.
-AskAction(c) ==
-  /\ state.keys.lock \in {0, state.keys.owner} /\ Spend("asks")
-  /\ ~ Lock!isForeign(stored(state.keys.greatest), opened(state).session)
-  /\ LET held == stored(state.keys.lock)
-         greatest == stored(state.keys.greatest)
-         token == Lock!tokenFor(Lock!drawnFrom(opened(state).session), greatest)
-     IN IF held # Nil /\ Lock!isValid(held, FALSE, greatest) /\ Lock!isCurrent(held, readEpoch)
-        THEN Tell("token", held) /\ UNCHANGED <<state, repeated>>
-        ELSE state' = after(opened(state).state, Lock!Owned("owner", token, Lock!Take(held, greatest, token, "token"))) /\ Issue("token", token)
-  /\ UNCHANGED <<backups, now, seen, drawn, taken, ceiling>>
+Change(after) == state' = after /\ UNCHANGED <<backups, now, session, asked, heard, granted, issued, ceiling, repeated>>
 
-\* The lock expires, or is released.
-FreeAction(c) ==
-  /\ state.keys.lock # 0
-  /\ state' = [state EXCEPT !.keys.lock = 0, !.keys.owner = 0]
-  /\ UNCHANGED <<backups, now, seen, drawn, taken, issued, ceiling, repeated, left>>
+\* A command of session 0 only advances log time.
+ExpireAction(c) ==
+  /\ state.kv.data["lock"] # Nil /\ UNCHANGED left
+  /\ Change(logged(state, commandOf(0, 1, [op |-> "get", key |-> "lock"]), 2).state)
 
-FlushAction(c) ==
-  /\ Spend("flushes")
-  /\ state' = after(state, [op |-> "clear"])
-  /\ UNCHANGED <<backups, now, seen, drawn, taken, issued, ceiling, repeated>>
+\* Another client opens a session, and sends one operation.
+Other(operation) == Spend("others") /\ Change(logged(opened.state, commandOf(opened.reply.session, 1, operation), 0).state)
+
+DeleteAction(c) == state.kv.data["lock"] # Nil /\ Other([op |-> "delete", key |-> "lock"])
+FlushAction(c) == state.kv.data["lock"] # Nil /\ Other([op |-> "clear"])
+
+\* A stored log of an earlier version may have this entry. The session keeps the reply.
+ReadEpochAction(c) == asked = Nil /\ Other([op |-> "get", key |-> "epoch_"])
 
 BackupAction(c) ==
   /\ Spend("backups")
   /\ backups' = Append(backups, state)
-  /\ UNCHANGED <<state, now, seen, drawn, taken, issued, ceiling, repeated>>
+  /\ UNCHANGED <<state, now, session, asked, heard, granted, issued, ceiling, repeated>>
 
-MigrateAction(c) ==
-  /\ Sharded
-  /\ state' = stateOf(Store!joined(Store!InitShard, Store!changed(Store!InitShard, contentOf(state))))
-  /\ UNCHANGED <<backups, now, seen, drawn, taken, issued, ceiling, repeated, left>>
+MigrateAction(c) == Sharded /\ Change(Store!joined(Store!InitShard, Store!changed(Store!InitShard, state))) /\ UNCHANGED left
 
 RestoreAction(n) ==
   /\ n \in DOMAIN backups /\ Spend("restores") /\ now' = now + 1
   /\ LET backup == backups[n]
-         index == backup.count + 1
+         index == backup.opened + 1
          epoch == Store!epochAt(now + 1)
-     IN state' = stateOf(IF Sharded THEN Store!Restored(Store!BeginShardEpoch(contentOf(backup), epoch))
-                         ELSE [opened |-> index, kv |-> Store!BeginEpoch(kvOf(backup), index, epoch)])
-  /\ ceiling' = [kind \in DOMAIN ceiling |->
-                   LET all == issued[kind] \cup {ceiling[kind]} IN CHOOSE top \in all : \A other \in all : other <= top]
-  /\ issued' = NothingIssued
-  /\ UNCHANGED <<backups, seen, drawn, taken, repeated>>
+     IN state' = IF Sharded THEN Store!Restored(Store!BeginShardEpoch(backup, epoch))
+                 ELSE [opened |-> index, kv |-> Store!BeginEpoch(backup.kv, index, epoch)]
+  /\ ceiling' = [kind \in DOMAIN ceiling |-> Store!Max(issued[kind] \cup {ceiling[kind]})]
+  /\ issued' = NothingIssued /\ heard' = Nil
+  /\ UNCHANGED <<backups, session, asked, granted, repeated>>
 
 (* What must hold. *)
 
 \* No session id or token is issued twice, and each one is greater than all that earlier clusters have issued.
 NeverAgain == ~ repeated /\ \A kind \in DOMAIN issued : \A n \in issued[kind] : n > ceiling[kind]
 
-\* No lock is refused because of a token that it has stored itself.
-NoTokenIsForeign == ~ Lock!isForeign(stored(state.keys.greatest), opened(state).session)
+\* A cluster that has replied to a `lock` gives its retry the same reply, and changes no key.
+RetryKeepsItsReply == [][left'.retries < left.retries /\ heard # Nil =>
+  heard' = heard /\ state'.kv.data = state.kv.data /\ state'.kv.ends = state.kv.ends]_vars
 
 =============================================================================

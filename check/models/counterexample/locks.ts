@@ -1,124 +1,124 @@
 /** Counterexamples in the models of locks, and in those of session ids and tokens across restores. */
+import { epochOf } from "../../../src/kv/Epochs.ts"
+import { tokenFor } from "../../../src/kv/Locks.ts"
 import { valueOf } from "../../../src/kv/Map.ts"
+import type { KV } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
-import { canonical } from "../../tools/explorer/Intern.ts"
-import { keys } from "../kv/Locks.ts"
+import { replyText } from "../kv/Notation.ts"
+import { keys, lockOf } from "../kv/Locks.ts"
 import type { Bounds, Holder, LocksWorld } from "../kv/Locks.ts"
 import { listed } from "../scenarios/steps/words.ts"
+import { lockIn } from "../shards/Epochs.ts"
 import type { EpochsWorld } from "../shards/Epochs.ts"
 import { expiryOf } from "./contents.ts"
 import type { Explainer, Sentences } from "./Explainer.ts"
 
-const lock = keys["lock"]!
+const counterOf = ({ kv }: LocksWorld): string => valueOf(kv.data, keys.guarded) ?? "0"
 
-const stored = ({ kv }: LocksWorld, name: string): string | null => valueOf(kv.data, keys[name]!)
+const lasting = (kv: KV): string => {
+  const end = expiryOf(kv, keys.lock)
+  return end === undefined ? "for ever" : `until time ${end}`
+}
 
-const holderText = (c: string, { drawn, held, seen, token, value }: Holder): string => {
+const lockText = (kv: KV): string =>
+  lockOf({ kv }) === null ? "free" : `taken with token ${lockOf({ kv })}, ${lasting(kv)}`
+
+const changeText = (before: KV, after: KV): string | false =>
+  lockText(before) !== lockText(after) && `The lock was ${lockText(before)}, and is now ${lockText(after)}`
+
+const holderText = (c: string, { lost, token, value }: Holder): string => {
   const facts = [
-    ...seen.map((greatest) => `has read ${greatest ?? "none"} as the latest token`),
-    ...held === null ? [] : [`holds the lock with the value ${held}`],
-    ...drawn === 0 ? [] : [`has drawn ${drawn}`],
-    ...token === 0 ? [] : [`believes that it holds the lock with token ${token}`],
+    ...lost.map((first) => `has not received the response ${first}`),
+    ...token === null ? [] : [`believes that it holds the lock with token ${token}`],
     ...value.map((read) => `has read the guarded value ${read ?? 0}`)
   ]
   return `${c} ${listed(facts, "does not hold the lock")}`
 }
 
-const lockState = (world: LocksWorld): Sentences => {
-  const until = (name: string): string => {
-    const end = expiryOf(world.kv, keys[name]!)
-    return end === undefined ? "" : `, until time ${end}`
-  }
-  const fact = (name: string, subject: string): string | false =>
-    stored(world, name) !== null && `${subject} ${stored(world, name)}${until(name)}`
-  return [
-    `Log time is ${world.kv.time}`,
-    fact("lock", "The lock is taken, with the value") || "The lock is free",
-    fact("token", "The lock's latest token is"),
-    fact("owner", "The lock's token and owner are"),
-    `The guarded value is ${stored(world, "guarded") ?? 0}, and the number of accepted writes is ${world.writes}`,
-    ...Object.entries(world.clients).map(([c, holder]) => holderText(c, holder))
-  ]
-}
+const lockState = (world: LocksWorld): Sentences => [
+  `Log time is ${world.kv.time}`,
+  `The lock is ${lockText(world.kv)}`,
+  `The guarded value is ${counterOf(world)}, and the number of accepted writes is ${world.writes}`,
+  ...Object.entries(world.clients).map(([c, holder]) => holderText(c, holder))
+]
+
+const requestNames: Readonly<Record<string, string>> = { Write: "write", Renew: "renewal", Release: "release" }
 
 export const locksExplainer = ({ lease }: Bounds): Explainer<LocksWorld> => ({
   state: lockState,
   faults: {
     OneHolder: ({ after: { clients } }) =>
       [...Map.groupBy(Object.keys(clients), (c) => clients[c]!.token)].map(([token, holders]) =>
-        token !== 0 && holders.length > 1 && `${listed(holders)} have the same token, ${token}`
+        token !== null && holders.length > 1 && `${listed(holders)} have the same token, ${token}`
       ),
-    LocksEnd: ({ after: { kv } }) => {
-      const end = expiryOf(kv, lock)
-      const expiry = end === undefined ? "never expires" : `lasts until time ${end}`
-      return [`At time ${kv.time}, the lock is taken and ${expiry}, although its TTL is ${lease}`]
-    },
-    NothingIsLeft: ({ after }) =>
-      ["lock", "token", "owner"].map((name) =>
-        stored(after, name) !== null && Table.get(after.kv.ends ?? Table.empty, keys[name]!) === undefined
-        && `The key ${
-          keys[name]!.replace("\0", "\\0")
-        } never expires, although the lock was acquired as an ephemeral one`
+    LocksEnd: ({ after: { kv } }) => [
+      `At time ${kv.time}, the lock is taken and lasts ${lasting(kv)}, although its TTL is ${lease}`
+    ],
+    NothingIsLeft: ({ after: { kv } }) =>
+      Table.entries(kv.data).map(([key]) =>
+        key !== keys.guarded && expiryOf(kv, key) === undefined && `The key ${key} never expires`
       ),
     NoUpdateIsLost: ({ after }) => [
-      `${after.writes} writes have each added 1 to the guarded value, but it is ${stored(after, "guarded") ?? 0}`
+      `${after.writes} writes have each added 1 to the guarded value, but it is ${counterOf(after)}`
     ],
     TokensGrow: ({ after, before, of }) => [
       `${of} acquires the lock with token ${after.latest}, although an earlier holder had token ${before.latest}`
     ],
     KeptUntilItsTime: ({ after, before }) => [
-      `At time ${after.kv.time}, token ${
-        stored(before, "lock")
-      } loses the lock, although its holder has not released it, `
-      + `and it was to last ${
-        expiryOf(before.kv, lock) === undefined ? "for ever" : `until time ${expiryOf(before.kv, lock)}`
-      }`
+      `At time ${after.kv.time}, token ${lockOf(before)} loses the lock, although its holder has not released it, `
+      + `and it was to last ${lasting(before.kv)}`
     ],
-    AskedAgainIsTheSame: ({ after, before, of }) => {
-      const { token } = after.clients[of]!
-      const result = token === 0 ? "is refused" : `gets token ${token}`
-      return [`${of} holds the lock with token ${stored(before, "lock")}, but its retry ${result}`]
-    },
-    OldTokensAreRefused: ({ after, before }) =>
-      Object.entries(before.clients).map(([c, holder]) =>
-        canonical(holder) !== canonical(after.clients[c])
-        && `The store accepts a write of ${c} with token ${holder.token}, although the latest token is ${before.latest}`
+    OnlyRenewalsExtend: ({ after, before }) => [
+      `The lock was to last ${lasting(before.kv)}, and now lasts ${lasting(after.kv)} without a renewal`
+    ],
+    OnlyLockCreates: ({ after }) => [`The free lock gets token ${lockOf(after)} without a new acquisition`],
+    RetryChangesNothing: ({ after, before, of }) => [
+      changeText(before.kv, after.kv),
+      ...before.clients[of]!.lost.map((first) =>
+        first !== after.clients[of]!.token
+        && `The first response to ${of} was ${first}, but its retry gets ${after.clients[of]!.token}`
       )
+    ],
+    OldTokensAreRefused: ({ action, before, of }) => [
+      `The store accepts a ${requestNames[action]} of ${of} with token ${before.clients[of]!.token}, although the lock `
+      + (lockOf(before) === null ? "is free" : `has token ${lockOf(before)}`)
+    ]
   }
 })
 
-const kinds = [["session", "session id"], ["token", "token"]] as const
+const kinds = ["session", "token"] as const
+
+const numberText = (kind: typeof kinds[number], n: number): string =>
+  kind === "session" ? `session id ${n}` : `token ${tokenFor(n)}`
 
 export const epochsExplainer: Explainer<EpochsWorld> = {
-  state: ({ backups, drawn, issued, seen, state: { epoch, keys: { greatest, lock: token }, offset }, taken }) => [
-    `The cluster is in epoch ${epoch}, and adds ${offset} to its session ids`,
-    `The lock is ${
-      token === 0 ? "free" : token < 0 ? "held with a ticket" : `taken with token ${token}`
-    }, and its latest token is ${greatest}`,
-    seen.length > 0 && `The client has read the latest token ${seen[0]}`,
-    drawn > 0 && `The client has drawn ${drawn}`,
-    taken > 0 && `The client has acquired token ${taken}, and has yet to check the epoch`,
+  state: ({ backups, issued, state: { kv, opened } }) => [
+    `The cluster is in epoch ${epochOf(kv)}, and its counter is at ${opened + (kv.restored?.offset ?? 0)}`,
+    `The lock is ${lockText(kv)}`,
     ...backups.map((backup, n) =>
-      `Backup ${n + 1} has epoch ${backup.epoch} and the latest token ${backup.keys.greatest}`
+      `Backup ${n + 1} has epoch ${epochOf(backup.kv)}, and its lock is ${lockText(backup.kv)}`
     ),
-    ...kinds.flatMap(([kind, name]) => issued[kind].map((n) => `A client has received ${name} ${n}`))
+    ...kinds.flatMap((kind) => issued[kind].map((n) => `A client has received ${numberText(kind, n)}`))
   ],
   faults: {
-    NoTokenIsForeign: ({ after }) => [`The lock takes its own token ${after.state.keys.greatest} for a user's value`],
-    NeverAgain: ({ action, after, before }) => {
-      const token = action === "Check" ? before.taken : after.state.keys.lock
-      const repeated = action === "Open" ? `one of the session ids ${listed(before.issued.session)}` : `token ${token}`
-      return [
-        after.repeated && `The cluster issues ${repeated} a second time`,
-        ...kinds.flatMap(([kind, name]) =>
-          after.issued[kind].map((n) =>
-            n <= after.ceiling[kind]
-            && `The restored cluster issues ${name} ${n}, although ${name} ${
-              after.ceiling[kind]
-            } was issued before the restore`
-          )
+    NeverAgain: ({ action, after }) => [
+      after.repeated
+      && `The cluster issues ${
+        action === "Open" ? `session id ${after.session}` : `token ${lockIn(after.state)}`
+      } a second time`,
+      ...kinds.flatMap((kind) =>
+        after.issued[kind].map((n) =>
+          n <= after.ceiling[kind]
+          && `The restored cluster issues ${numberText(kind, n)}, although ${
+            numberText(kind, after.ceiling[kind])
+          } was issued before the restore`
         )
-      ]
-    }
+      )
+    ],
+    RetryKeepsItsReply: ({ after, before }) => [
+      changeText(before.state.kv, after.state.kv),
+      replyText(before.heard!) !== replyText(after.heard!)
+      && `The first reply was ${replyText(before.heard!)}, but the retry gets ${replyText(after.heard!)}`
+    ]
   }
 }

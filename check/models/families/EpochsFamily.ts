@@ -1,6 +1,6 @@
 /** The models of spec/Epochs.tla: session ids and tokens across restores. */
 import { canonical } from "../../tools/explorer/Intern.ts"
-import { clientActions, InitWorld, properties, restoreAction, sometimes } from "../shards/Epochs.ts"
+import { ascending, clientActions, InitWorld, properties, restoreAction, sometimes } from "../shards/Epochs.ts"
 import type { Action, EpochsWorld } from "../shards/Epochs.ts"
 import { toTla } from "../table/Encode.ts"
 import type { EpochsSpec } from "../table/Table.ts"
@@ -14,15 +14,14 @@ const moveOf = ({ sharded }: EpochsSpec, action: Action, by: string | number): M
   next: (w) => atMostOne(action.outcome(w, sharded))
 })
 
-const ascending = (numbers: ReadonlyArray<number>): ReadonlyArray<number> => numbers.toSorted((a, b) => a - b)
+const fields = Object.keys(InitWorld(false)) as ReadonlyArray<keyof EpochsWorld>
 
 const decode = (variables: Variables): EpochsWorld => {
-  const world = fieldsOf<EpochsWorld>(variables, Object.keys(InitWorld))
-  return { ...world, issued: { session: ascending(world.issued.session), token: ascending(world.issued.token) } }
+  const { granted, issued: { session, token }, ...world } = fieldsOf<EpochsWorld>(variables, fields)
+  return { ...world, granted: ascending(granted), issued: { session: ascending(session), token: ascending(token) } }
 }
 
-const lines = (world: EpochsWorld): ReadonlyArray<string> =>
-  Object.keys(InitWorld).map((name) => `${name} ${canonical(world[name as keyof EpochsWorld])}`)
+const lines = (world: EpochsWorld): ReadonlyArray<string> => fields.map((name) => `${name} ${canonical(world[name])}`)
 
 export const epochs: Family<EpochsSpec, EpochsWorld> = {
   bounds: {
@@ -31,13 +30,13 @@ export const epochs: Family<EpochsSpec, EpochsWorld> = {
   },
   define: (spec) => ({
     actor: "cluster",
-    init: InitWorld,
+    init: InitWorld(spec.sharded),
     left: spec.left,
     moves: [
       ...clientActions.map((action) => moveOf(spec, action, "c")),
       ...Array.from({ length: spec.left.backups }, (_, n) => moveOf(spec, restoreAction(n + 1), n + 1))
     ],
-    properties: properties(spec.sharded),
+    properties,
     sometimes,
     module: (outline) =>
       tlcModule(spec, outline, {

@@ -1,7 +1,6 @@
 /** The TLC module for a model of the sharded store: the constants of spec/ShardedKV.tla and the properties to check. */
 import { properties } from "../shards/Properties.ts"
 import { specificationFor } from "../shards/ChunkReplies.ts"
-import { epochKey } from "../../../src/kv/Epochs.ts"
 import { lockOf } from "../../../src/shards/LegacyLocks.ts"
 import { toTla } from "../table/Encode.ts"
 import { complete } from "./KVModule.ts"
@@ -22,7 +21,7 @@ export const tlaOfWorld = ({ shardOf }: ShardsSpec, { actors: [world], left }: S
 }
 
 /** Locks and the epoch have keys that TLA+ can't write. These are their prefixes in the code and in the specification. */
-const prefixes = [[lockOf(""), "lock_"], [epochKey(""), "epoch_"]] as const
+const prefixes = [[lockOf(""), "lock_"], ["\0epoch", "epoch_"]] as const
 const withNames = (text: string): string =>
   prefixes.reduce(
     (all, [ours, theirs]) => all.replaceAll(JSON.stringify(ours).slice(1, -1), theirs).replaceAll(ours, theirs),

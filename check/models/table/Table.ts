@@ -280,18 +280,10 @@ export const LocksSpec = Schema.Struct({
   ...common,
   layer: Schema.Literal("locks"),
   clients: Schema.Array(Schema.String),
-  /** Those of them who ask for the lock by their names, as `LOCKSTEP.LOCK` does. */
-  asking: Schema.optionalKey(Schema.Array(Schema.String)),
-  /** Whether clients may also acquire the lock as an ephemeral one. */
-  ephemeral: Schema.optionalKey(Schema.Boolean),
-  /** Whether a client draws and acquires in one step. */
-  atOnce: Schema.optionalKey(Schema.Boolean),
-  /** Whether clients of an earlier version take part, which count on from the greatest token. */
-  older: Schema.optionalKey(Schema.Boolean),
   /** How long the lock lasts, and how much time may pass at once. */
   lease: Count,
   pause: Schema.Array(Count),
-  left: Schema.Struct({ takes: Count, writes: Count, passes: Count, deletes: Count })
+  left: Schema.Struct({ takes: Count, retries: Count, renewals: Count, writes: Count, passes: Count, deletes: Count })
 })
 export type LocksSpec = WithPin<typeof LocksSpec>
 
@@ -301,7 +293,7 @@ export const EpochsSpec = Schema.Struct({
   layer: Schema.Literal("epochs"),
   /** Whether the state is a shard. */
   sharded: Schema.Boolean,
-  left: Schema.Struct({ opens: Count, takes: Count, asks: Count, flushes: Count, backups: Count, restores: Count })
+  left: Schema.Struct({ opens: Count, takes: Count, retries: Count, others: Count, backups: Count, restores: Count })
 })
 export type EpochsSpec = WithPin<typeof EpochsSpec>
 

@@ -51,6 +51,8 @@ const textOfOperation = (o: Operation): string => {
       return `remove ${o.keys.join(" ")}`
     case "clear":
       return "clear"
+    case "lock":
+      return `lock ${o.key} ${o.lease}`
     case "swap":
       return [
         `swap ${JSON.stringify(o.from)} ${JSON.stringify(o.to)}`,

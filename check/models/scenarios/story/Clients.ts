@@ -34,7 +34,7 @@ const argumentOf = (o: KeyOperation | Add): Json => o.op === "cas" ? [o.from, o.
  * refinement says.
  */
 const onEachKey = (o: Asked): ReadonlyArray<KeyOperation | Add> => {
-  if (o.op === "remove" || o.op === "clear") throw new Error(`a scenario has no operation ${o.op}`)
+  if (o.op === "remove" || o.op === "clear" || o.op === "lock") throw new Error(`a scenario has no operation ${o.op}`)
   if (o.op !== "swap") return [o]
   const [from, to] = [new Map(o.from), new Map(o.to)]
   return keysOf(o).map((key): KeyOperation => {
