@@ -8,6 +8,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import type { Client, connect } from "../../../../entries/client.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { prepared } from "../../../support/prepared.ts"
+import type { Replay } from "./releaseReplies.ts"
 import { integerReply } from "./restoreSteps.ts"
 import { dial } from "./sharded.ts"
 
@@ -27,14 +28,26 @@ export interface Setup {
   readonly fields: object
 }
 
+export const leaseMs = 86_400_000
+
+export interface StoredLock {
+  readonly name: string
+  readonly token: number
+  readonly isHeld: boolean
+}
+
 /** The file `sample.json`, which an archive holds beside the data directories. */
 export interface Sample extends Setup {
   /** The writes that the release has acknowledged, in order. */
   readonly writes: ReadonlyArray<Write>
+  /** The store's locks, since 0.11.0. */
+  readonly locks?: ReadonlyArray<StoredLock>
+  /** What the release computes from the store's logs on s1, since 0.11.0. */
+  readonly replays?: Record<string, Replay>
 }
 
 /** The URL of the source file that a checkout exports under an import path. */
-const entryOf = (checkout: string, path: string): string => {
+export const entryOf = (checkout: string, path: string): string => {
   const { exports } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"))
   return pathToFileURL(join(checkout, exports[path].default.replace(/^\.\/dist\/(.+)\.js$/, "$1.ts"))).href
 }

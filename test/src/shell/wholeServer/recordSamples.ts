@@ -6,21 +6,26 @@
  *     node test/src/shell/wholeServer/recordSamples.ts [CHECKOUT]
  *
  * Each kind of data has two samples. In `KIND-1.tgz` a single server was killed, so no peer can supply a lost write. In
- * `KIND-3.tgz` one of three servers was killed, and the others shut down cleanly. Half of the writes follow a snapshot.
+ * `KIND-3.tgz` one of three servers was killed, and the others shut down cleanly. Half of the writes and locks follow a
+ * snapshot. An archive of the store with one server also has the file `backup`.
  */
 import * as Effect from "effect/Effect"
+import assert from "node:assert/strict"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { ShardAdmin } from "../../../../check/runs/nemesis/ShardAdmin.ts"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { until } from "../../../../check/tools/support/until.ts"
+import type { Client } from "../../../../entries/client.ts"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import type { ShardedStatus } from "../../../../src/shell/admin/ShardedHttp.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
-import { SampleCluster, samplesDirectory } from "./SampleCluster.ts"
-import type { Sample, Setup, Write } from "./SampleCluster.ts"
-import { shards } from "./sharded.ts"
+import { replay } from "./releaseReplies.ts"
+import { integerReply } from "./restoreSteps.ts"
+import { entryOf, leaseMs, SampleCluster, samplesDirectory } from "./SampleCluster.ts"
+import type { Sample, Setup, StoredLock, Write } from "./SampleCluster.ts"
+import { redisAt, shards } from "./sharded.ts"
 
 const checkout = resolve(process.argv[2] ?? join(import.meta.dirname, "../../../.."))
 const { exports, version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"))
@@ -54,6 +59,55 @@ const writesOf = (phase: string, { serves }: Setup): ReadonlyArray<Write> => {
   ]
 }
 
+/** Acquires locks in each way, and releases half of them. The names begin with `phase`. */
+const takeLocks = async ({ served }: SampleCluster, phase: string): Promise<ReadonlyArray<StoredLock>> => {
+  const { connect } = await import(entryOf(checkout, "./client"))
+  // This client is never closed, because it would release its locks.
+  const client: Client = connect({ servers: [served.ports["s1"]!.clients], patience: 900_000 })
+  const byLibrary = (options: object) => async (name: string, isHeld: boolean): Promise<number> => {
+    const lock = await client.lock(name, { lease: leaseMs, ...options })
+    await lock.put(`${name}-fenced`, phase)
+    if (!isHeld) await lock.release()
+    return lock.token
+  }
+  const byCommand = (option: string) => async (name: string, isHeld: boolean): Promise<number> => {
+    const token = await integerReply(served, `LOCKSTEP.LOCK ${name} anna ${leaseMs} ${option}`)
+    assert.equal(await integerReply(served, `LOCKSTEP.LOCK ${name} anna ${leaseMs} ${option}`), token)
+    if (!isHeld) assert.equal(await integerReply(served, `DELEX ${name} IFEQ ${token}`), 1)
+    return token
+  }
+  const locks: Array<StoredLock> = []
+  const ways = {
+    "library": byLibrary({}),
+    "library-ephemeral": byLibrary({ ephemeral: true }),
+    "command": byCommand(""),
+    "command-ephemeral": byCommand("EPHEMERAL")
+  }
+  for (const [way, acquire] of Object.entries(ways)) {
+    for (const isHeld of [true, false]) {
+      const name = `${phase}-${way}-${isHeld ? "held" : "released"}`
+      locks.push({ name, isHeld, token: await acquire(name, isHeld) })
+    }
+  }
+  if (phase === "early") {
+    // A client of 0.10.0 could leave a token ahead of the counter.
+    await client.put("ahead:token", `${locks[0]!.token + 1e9}`)
+    locks.push({ name: "ahead", isHeld: false, token: await byLibrary({})("ahead", false) })
+  }
+  return locks
+}
+
+/** Logs a `get` of a lock's epoch. The session is opened in each shard, and only the key's shard accepts the command. */
+const logEpoch = async ({ served }: SampleCluster, { fields, ids }: Setup): Promise<void> => {
+  const asks = await Promise.all(ids.map((id) => redisAt(served, id)))
+  let replies = ""
+  for (const shard of "shards" in fields ? [1, 2, 3, 4] : [""]) {
+    const session = await integerReply(served, `LOCKSTEP.OPEN ${leaseMs} ${shard}`)
+    for (const ask of asks) replies += await ask(["LOCKSTEP.DO", `${session}`, "1", "1", "get", "\0epochreport"])
+  }
+  assert.match(replies, /\$15\r\n\d{15}\r\n/)
+}
+
 /** Waits until each group on this server has a snapshot. */
 const snapshot = ({ served }: SampleCluster, id: string): Promise<void> =>
   until(`a snapshot on ${id}`, async () => {
@@ -71,18 +125,34 @@ const record = async (setup: Setup, archive: string): Promise<void> => {
     if ("shards" in fields) await Effect.runPromise(Effect.andThen(administrator.change(change), administrator.settled))
   }
   const [early, late] = [writesOf("early", setup), writesOf("late", setup)]
+  const isStore = setup.serves === "store"
+  const hasBackup = isStore && ids.length === 1
+  const locks: Array<StoredLock> = []
   try {
     await Promise.all([cluster.start(), reconfigure({ type: "join", groups: [1, 2] })])
     for (const write of early) await cluster.write(write)
+    if (isStore) locks.push(...await takeLocks(cluster, "early"))
     for (const id of ids) await snapshot(cluster, id)
     await reconfigure({ type: "move", shard: 1, group: 2 })
     for (const write of late) await cluster.write(write)
+    if (isStore) locks.push(...await takeLocks(cluster, "late"))
+    if (isStore) await logEpoch(cluster, setup)
+    if (hasBackup) {
+      const args = [join(checkout, "cli/main.ts"), "admin", "backup", "backup", "--cluster", "s1.json"]
+      execFileSync(process.execPath, args, { cwd: cluster.directory })
+    }
     await Promise.all(cluster.processes.map((server) => server.id === "s1" ? server.kill() : server.end()))
 
-    const sample: Sample = { ...setup, writes: [...early, ...late] }
+    const ofStore = isStore
+      && {
+        locks,
+        replays: await replay(checkout, join(cluster.directory, "s1"), "shards" in fields ? shards : undefined)
+      }
+    const sample: Sample = { ...setup, writes: [...early, ...late], ...ofStore }
     writeFileSync(join(cluster.directory, "sample.json"), JSON.stringify(sample))
     mkdirSync(dirname(archive), { recursive: true })
-    execFileSync("tar", ["czf", archive, "--numeric-owner", "-C", cluster.directory, "sample.json", ...ids])
+    const files = ["sample.json", ...ids, ...hasBackup ? ["backup"] : []]
+    execFileSync("tar", ["czf", archive, "--numeric-owner", "-C", cluster.directory, ...files])
   } finally {
     await cluster.remove()
   }
@@ -96,3 +166,5 @@ for (const ids of [["s1"], ["s1", "s2", "s3"]]) {
     console.log(archive)
   }
 }
+// The holders of the locks are still open.
+process.exit()
