@@ -97,6 +97,4 @@ export class Copy {
 export interface Readiness {
   /** The group's current configuration, or the next one if the group has nearly finished its own copies for that. */
   readonly num: number
-  /** Nothing reads this field, but a server of 0.10.0 refuses a reply without it. */
-  readonly copies?: boolean
 }

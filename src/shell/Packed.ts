@@ -81,37 +81,23 @@ export const unpack = (bytes: Buffer): Unpacked | string => {
 }
 
 /**
- * An entry in a head: its term, the length of its value, which is among the texts, and its type unless it is a command that
- * every program knows. A command that begins with `*` is a newer one: programs that don't know it would pass over it and have
- * another state than the others from then on, but they refuse a message in which a command's type is said. Those that know it refuse a
- * type that they don't know: so those that begin with `**`, `***` or `****`, which are newer still, have such types.
+ * An entry in a head: its term, the length of its value, which is among the texts, and its type unless it is a command.
+ * In the files of earlier releases, some commands have a type too, such as "until".
  */
-export type Row = readonly [term: number, length: number, type?: Entry["type"] | NewerType]
+export type Row = readonly [term: number, length: number, type?: string]
 
-type NewerType = "until" | "intents" | "identity"
-
-const isNewerType = (x: unknown): x is NewerType => x === "until" || x === "intents" || x === "identity"
-
-/** `undefined`: every program knows it. */
-const typeOf = ({ type, value }: Entry): Row[2] => {
-  if (type !== "command") return type
-  return value[0] !== "*" ? undefined : value[1] !== "*" ? "command" : value[2] !== "*" ? "until" : value[3] !== "*" ? "intents" : "identity"
-}
-
-/** Whether it can be the type of a row. */
-export const isRowType = (x: unknown): x is NonNullable<Row[2]> => x === "command" || x === "configuration" || x === "noop" || isNewerType(x)
+/** Whether it is the type of an entry that is no command. */
+export const isRowType = (x: unknown): x is "configuration" | "noop" => x === "configuration" || x === "noop"
 
 /** The rows of entries; their values are added to `texts`. */
 export const rowsOf = (entries: ReadonlyArray<Entry>, texts: Array<string>): ReadonlyArray<Row> =>
-  entries.map((entry): Row => {
-    const { term, value } = entry
-    const type = typeOf(entry)
+  entries.map(({ term, type, value }): Row => {
     texts.push(value)
-    return type === undefined ? [term, value.length] : [term, value.length, type]
+    return type === "command" ? [term, value.length] : [term, value.length, type]
   })
 
 /** The entry of a row, whose text is the next one; `undefined`: it isn't there. */
-export const entryOf = ([term, length, type = "command"]: Row, from: Unpacked): Entry | undefined => {
+export const entryOf = ([term, length, type]: Row, from: Unpacked): Entry | undefined => {
   const value = from.text(length)
-  return value === undefined ? undefined : { term, type: isNewerType(type) ? "command" : type, value }
+  return value === undefined ? undefined : { term, type: isRowType(type) ? type : "command", value }
 }

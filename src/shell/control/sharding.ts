@@ -33,7 +33,7 @@ const MigrationReply = Schema.Union([
   typed("expects", {
     copy: Natural,
     offset: Natural,
-    readiness: Schema.Struct({ num: Natural, copies: Schema.optionalKey(Schema.Boolean) }),
+    readiness: Schema.Struct({ num: Natural }),
     idle: Schema.optionalKey(Schema.Boolean),
     echo: Schema.optionalKey(Schema.Finite)
   }),

@@ -7,7 +7,6 @@ import type { Piece } from "../../../src/shards/Group.ts"
 import { Claim, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupCommand, GroupState } from "../../../src/shards/Machine.ts"
-import { rowsOf } from "../../../src/shell/Packed.ts"
 
 const joined: Config = { num: 1, groups: [1, 2], holder: [1, 2] }
 const left: Config = { num: 2, groups: [2], holder: [2, 2] }
@@ -79,10 +78,9 @@ describe("the identity of a log", () => {
     expect([...machine.piecesOf(after(state, identify), 1000)].join("")).toBe(`${snapshot}identity 7 0 0 `)
   })
 
-  it("has entries of a type that earlier versions refuse rather than ignore", () => {
+  it("has entries that keep their stored encoding", () => {
     const entries = [identify, skip].map((command) => entryOf(machine.init, command))
     expect(entries.map(({ value }) => value)).toEqual(["****identify 7 0 ", "****skip 2 1 2 2 2 2 "])
-    expect(rowsOf(entries, []).map(([, , type]) => type)).toEqual(["identity", "identity"])
   })
 })
 

@@ -21,7 +21,6 @@ import { ledgerFrom, ledgerText } from "../../../src/shards/LedgerEncoding.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
 import { lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
-import { rowsOf } from "../../../src/shell/Packed.ts"
 import { Commit, LockKeys } from "./lockProtocol.ts"
 
 const machine = groupMachine(1, 2)
@@ -145,7 +144,7 @@ test("after any entries, a snapshot and a migration in rounds of small chunks gi
   for (const count of Object.values(met)) expect(count).toBeGreaterThan(20)
 })
 
-test("entries with intents keep their stored encoding, and have a type that earlier versions refuse", () => {
+test("entries with intents keep their stored encoding, with or without the stars of earlier releases", () => {
   const stored: ReadonlyArray<readonly [GroupRequest, string]> = [
     [{ type: "reconfigure", config, converted: true }, "***start 7 1 1 1 2 1 1 "],
     [
@@ -161,13 +160,13 @@ test("entries with intents keep their stored encoding, and have a type that earl
     [{ type: "transact", shard: 1, request: { type: "convert" } }, "***txn 7 1 convert "]
   ]
   for (const [request, value] of stored) {
-    expect(encodeRequest({ time: 7, request })).toBe(value)
+    expect(encodeRequest({ time: 7, request })).toBe(value.slice(3))
     expect(decodeRequest(value)).toEqual({ time: 7, request })
-    expect(rowsOf([{ type: "command", term: 1, value }], [])[0]![2]).toBe("intents")
+    expect(decodeRequest(value.slice(3))).toEqual({ time: 7, request })
   }
   const { change } = partsOf(InitShard, new Log(true).content(), 9).next().value!
   const piece = { shard: 1, num: 2, copy: 1, offset: 0, done: false, change }
-  expect(encodeRequest({ time: 7, request: { type: "install", piece } })).toMatch(/^\*\*\*piece /)
+  expect(encodeRequest({ time: 7, request: { type: "install", piece } })).toMatch(/^piece /)
 })
 
 describe("the quota", () => {

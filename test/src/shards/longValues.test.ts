@@ -6,7 +6,6 @@ import { InitShard } from "../../../src/shards/Group.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupCommand } from "../../../src/shards/Machine.ts"
 import { Copy } from "../../../src/shards/MigrationChunks.ts"
-import { rowsOf } from "../../../src/shell/Packed.ts"
 
 test("a value of 66 MiB migrates in entries that fit, between its neighbours", () => {
   const long = Array.from({ length: 66 }, (_, n) => `${n % 10}`.repeat(2 ** 20)).join("")
@@ -20,11 +19,9 @@ test("a value of 66 MiB migrates in entries that fit, between its neighbours", (
   }
   const machine = groupMachine(2, 1)
   let state = machine.init
-  const types = new Set<string | undefined>()
   const enter = (command: GroupCommand): void => {
     const entry = { type: "command", term: 1, value: machine.encode(command, 0, state) } as const
     expect(fitsEntry(entry.value, defaultLimits)).toBe(true)
-    types.add(rowsOf([entry], [])[0]![2])
     state = machine.apply(state, 1, entry).state
   }
   for (const num of [1, 2]) enter({ type: "reconfigure", config: { num, groups: [num], holder: [num] } })
@@ -38,6 +35,4 @@ test("a value of 66 MiB migrates in entries that fit, between its neighbours", (
     "after"
   ])
   expect(state.bytes).toBe(long.length + 14)
-  // An earlier version refuses a slice, which it would take for the whole value.
-  expect([...types]).toEqual([undefined, "identity"])
 })

@@ -99,7 +99,7 @@ test.each<[Row, string, unknown]>([
 test("the optional fields of a migration's reply reach the handler, also unknown ones", () => {
   const message = opinion({
     ...expects,
-    readiness: { num: 1, copies: true },
+    readiness: { num: 1 },
     idle: true,
     echo: 0.5,
     later: { bytes: 1 }

@@ -12,7 +12,7 @@ import { decodeShardMessage } from "../../../../src/shell/shards/ShardMessages.t
 import type { MigrationReply } from "../../../../src/shell/shards/ShardMessages.ts"
 
 const term = 5
-const readiness = { num: 2, copies: false }
+const readiness = { num: 2 }
 const expects = (offset: number, more: object = {}): MigrationReply => ({
   type: "expects",
   copy: term,
@@ -49,7 +49,7 @@ const queueOf = (...departures: ReadonlyArray<Departure>) => {
 }
 
 describe("The target's leader", () => {
-  const notReady = { readiness: { num: 1, copies: true } }
+  const notReady = { readiness: { num: 1 } }
   const allAsked = ["a offer 1", "b offer 1", "c offer 1"]
 
   /** The shard is copied to `a` by the time 2, and only the target's readiness is missing. */

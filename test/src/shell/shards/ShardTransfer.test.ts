@@ -18,7 +18,7 @@ const expects = (offset: number, idle = true, copy = 2) => ({
   type: "expects" as const,
   copy,
   offset,
-  readiness: { num: 2, copies: false },
+  readiness: { num: 2 },
   idle
 })
 

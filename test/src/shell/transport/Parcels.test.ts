@@ -1,8 +1,6 @@
 // Goal: what servers send is let in as it was, and nothing else. Method: messages of random runs of the rules, as they
 // are, and with one thing in them altered.
 import { describe, expect, test } from "vitest"
-import { encode } from "../../../../src/kv/Encoding.ts"
-import { encodeRequest } from "../../../../src/shards/Encoding.ts"
 import type { Message } from "../../../../src/raft/Message.ts"
 import { pack } from "../../../../src/shell/Packed.ts"
 import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
@@ -128,28 +126,6 @@ test("any text in an entry or in a piece of a snapshot", () => {
     const parcel = { number: 1, position: 1, message }
     expect(decodeParcels(way, encodeParcels([parcel]))).toEqual([parcel])
   }
-})
-
-test("a command that older programs would pass over is sent as one that they refuse", () => {
-  const release = encode({ time: 1, request: {
-    type: "command",
-    session: 1,
-    seq: 1,
-    first: 1,
-    operation: { op: "cas", key: "lock", from: "mine", to: null }
-  } })
-  const swap = encodeRequest({ time: 1, request: { type: "serve", shard: 3, request: {
-    type: "command",
-    session: 1,
-    seq: 1,
-    first: 1,
-    operation: { op: "swap", from: [], to: [], until: [["k", null]] }
-  } } })
-  const parcel = { number: 1, position: 1, message: { ...append, entries: [{ ...entry, value: release }, entry, { ...entry, value: swap }] } }
-  const frame = encodeParcels([parcel])
-  // The first ones take [term, length] for a command, and a third element only of a leader's no-op; those after them no "until".
-  expect(String(frame)).toContain(`"entries":[[4,${release.length},"command"],[4,1],[4,${swap.length},"until"]]`)
-  expect(decodeParcels(way, frame)).toEqual([parcel])
 })
 
 test("fields that no message has are left out", () => {
