@@ -135,6 +135,6 @@ export const snapshotReply: ReplyDecoder<Snapshots> = decoder(Schema.Union([
 ]))
 
 /** A step of a sharded backup, or any request that is forbidden. A reason is present if the server refuses. */
-export const refusalReply: ReplyDecoder<{ readonly reason?: string }> = decoder(
-  Schema.Struct({ reason: Schema.optionalKey(Schema.String) })
+export const refusalReply: ReplyDecoder<{ readonly reason?: string; readonly kind?: string }> = decoder(
+  Schema.Struct({ reason: Schema.optionalKey(Schema.String), kind: Schema.optionalKey(Schema.String) })
 )

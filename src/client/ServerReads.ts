@@ -18,8 +18,8 @@ import { afterEntry, isReadMode } from "./ReadMode.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { unlockedKey } from "./Reservations.ts"
 import type { Reserve } from "./Reservations.ts"
-import { errorReplyOf, isConverted, isDoubted, isOverBudget } from "./Servers.ts"
-import type { Servers, Values } from "./Servers.ts"
+import { errorReplyOf } from "./Servers.ts"
+import type { Classified, Servers, Values } from "./Servers.ts"
 
 export interface ServerReadsOptions {
   readonly servers: Servers["Service"]
@@ -71,10 +71,10 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
     Effect.map(execute({ op: "get", key: keys[0]! }, deadline), (value) => [value as string | null])
 
   /** An overdue key needs an entry, whose log time then decides the expiry of all keys (T5). */
-  const onRefused = (read: Read, reason: string, errorReply?: string): Effect.Effect<Values, Refusal> => {
-    if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason, errorReply))
-    if (isPlain(read) && !reason.includes(isOverBudget)) return getByLog(read)
-    if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason, errorReply))
+  const onRefused = (read: Read, reason: string, cause: Classified = {}): Effect.Effect<Values, Refusal> => {
+    if (now(clock) >= read.deadline || cause.kind === "reserved") return Effect.fail(notDone(reason, cause))
+    if (isPlain(read) && cause.kind !== "overBudget") return getByLog(read)
+    if (cause.kind !== "overdue") return Effect.fail(notDone(reason, cause))
     return Effect.flatMap(
       execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline),
       () => readLocally({ ...read, hasEntry: true })
@@ -84,19 +84,19 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
   const readRemotely = (read: Read): Effect.Effect<Values, Refusal> =>
     Effect.flatMap(
       othersOf(servers.shardOf?.(read.keys[0]!)).read(read.keys, read.mode, read.deadline, 0),
-      ({ errorReply, reply, trouble }) =>
+      ({ errorReply, kind, reply, trouble }) =>
         reply !== undefined
           ? Effect.succeed(reply)
-          : trouble === isLocked
+          : kind === "locked"
           ? onLocked(read)
-          : onRefused(read, trouble, errorReply)
+          : onRefused(read, trouble, { errorReply, kind })
     )
 
   const onLocked = (read: Read): Effect.Effect<Values, Refusal> => {
     const { deadline, hasEntry, hasQueued, keys, lockedAt = now(clock), mode } = read
     const waitedMs = now(clock) - lockedAt
     const pauseMs = Math.min(maxRetryDelayMs, Math.ceil(2 + waitedMs / 2))
-    if (now(clock) + pauseMs >= deadline) return Effect.fail(notDone(isLocked))
+    if (now(clock) + pauseMs >= deadline) return Effect.fail(notDone(isLocked, { kind: "locked" }))
     // A scan names no keys that it could reserve.
     if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan")
       return Effect.delay(readLocally({ ...read, lockedAt }), pauseMs)
@@ -117,7 +117,8 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
       if (localRead === undefined) return onRefused(read, "reads only by its log")
       return Effect.flatMap(localRead, (result) => {
         if (result.type === "replied") return Effect.succeed(result.reply)
-        if (result.type === "refused") return onRefused(read, result.reason, errorReplyOf(result.reason))
+        if (result.type === "refused")
+          return onRefused(read, result.reason, { kind: result.kind, errorReply: errorReplyOf(result.reason) })
         return result.type === "busy" && result.locked === true ? onLocked(read) : readRemotely(read)
       })
     })

@@ -7,7 +7,7 @@ import { now } from "../wire/Timer.ts"
 import { attemptTimeout, isLocked, leaderOf } from "./Leader.ts"
 import type { Asked } from "./Leader.ts"
 import type { ShardView } from "./PrefixView.ts"
-import { needsNewClient, silent } from "./Servers.ts"
+import { silent } from "./Servers.ts"
 import type { Answer, RemoteWatch, Servers } from "./Servers.ts"
 import type { KeyChange, ViewPart } from "./WatchEvents.ts"
 
@@ -52,7 +52,7 @@ const otherClusterIn = (answers: ReadonlyMap<ServerId, Answer<unknown>>): string
   let mismatch: string | undefined
   for (const [server, answer] of answers) {
     if (answer.type !== "unsent" && answer.type !== "unreachable") return undefined
-    if (needsNewClient(answer.reason)) mismatch = `${server}: ${answer.reason}`
+    if (answer.kind === "otherCluster") mismatch = `${server}: ${answer.reason}`
   }
   return mismatch
 }

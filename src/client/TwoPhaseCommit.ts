@@ -186,7 +186,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       const { cause, outcome } = yield* attempt(parts, holdMs(retries) + transferTime(operation), deadline)
       if (outcome === "committed" || outcome === "mismatch") return outcome === "committed"
       if (outcome === "unknown") return yield* Effect.fail(unknown(operation, cause?.trouble ?? "the session expired"))
-      if (cause !== undefined) return yield* Effect.fail(notDone(operation, cause.trouble, cause.errorReply))
+      if (cause !== undefined) return yield* Effect.fail(notDone(operation, cause.trouble, cause))
     }
     return yield* Effect.fail(timedOut(operation, contended))
   })

@@ -10,11 +10,9 @@ export const encodeName = (cluster: string): string => encodeURIComponent(cluste
 const decodeName = (encoded: string): string =>
   encoded.replace(/(%[\dA-F]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll("%", ""), "hex").toString())
 
-export const ofAnotherCluster = "the server belongs to cluster"
-
 /** Why a caller must not use a server, given their encoded names; `undefined`: it may. */
 export const clusterMismatch = (ofServer: unknown, ofCaller: unknown): string | undefined => {
   if (typeof ofServer !== "string" || typeof ofCaller !== "string") return undefined
   const [found, expected] = [ofServer, ofCaller].map((name) => JSON.stringify(decodeName(name)))
-  return found === expected ? undefined : `${ofAnotherCluster} ${found}, not to ${expected}`
+  return found === expected ? undefined : `the server belongs to cluster ${found}, not to ${expected}`
 }

@@ -44,15 +44,17 @@ const isKnown = (host: string, { hosts }: HttpPolicy): boolean => isIP(host) !==
 export const refusalOf = (
   { headers, method, socket, url = "" }: IncomingMessage | Http2ServerRequest,
   policy: HttpPolicy
-): string | undefined => {
-  if (isFromPage(headers)) return "requests from web pages are refused"
+): { readonly reason: string; readonly kind?: "otherCluster" } | undefined => {
+  if (isFromPage(headers)) return { reason: "requests from web pages are refused" }
   const route = `${method} ${url.split("?")[0]}`
   const needed = roleForRoute(route)
   if (needed === "none") return undefined
   const host = normalized(headers.host ?? "localhost")
   if (!isKnown(host, policy)) {
-    return `unknown host name ${host}: use an address, or add the name to httpHosts in the cluster file`
+    return { reason: `unknown host name ${host}: use an address, or add the name to httpHosts in the cluster file` }
   }
-  return denial(policy.roles ? roleOf(socket) : unrestricted, needed, route)
-    ?? clusterMismatch(encodeName(policy.cluster), headers[clusterHeader])
+  const denied = denial(policy.roles ? roleOf(socket) : unrestricted, needed, route)
+  if (denied !== undefined) return { reason: denied }
+  const reason = clusterMismatch(encodeName(policy.cluster), headers[clusterHeader])
+  return reason === undefined ? undefined : { reason, kind: "otherCluster" }
 }

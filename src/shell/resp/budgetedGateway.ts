@@ -16,7 +16,7 @@ import type { ByteBudget } from "../Budget.ts"
 
 type Access = Gateway["Service"]
 
-const overBudget = Effect.fail(notDone(isOverBudget))
+const overBudget = Effect.fail(notDone(isOverBudget, { kind: "overBudget" }))
 
 /** The longest pause before a read's first retry, in milliseconds. It doubles with each retry. */
 const firstPauseMs = 50
@@ -51,7 +51,7 @@ const metered = (budget: ByteBudget, read: Effect.Effect<Values, Refusal>): Effe
     })),
     // A read that has had most of the room for itself would fail again.
     Effect.mapError((refusal) =>
-      refusal.message.includes(isOverBudget) && total > 0.9 * (ceiling ?? Infinity)
+      refusal.kind === "overBudget" && total > 0.9 * (ceiling ?? Infinity)
         ? rejected(`ERR a read of more than ${total} bytes from other servers (--max-old-space-size)`)
         : refusal
     ),
@@ -80,7 +80,7 @@ export const withBudgetedReads = (gateway: Access, budget: ByteBudget, now: () =
           return Effect.catch(
             metered(budget, read(keys, leftMs, mode)),
             (refusal) =>
-              refusal.message.includes(isOverBudget) && now() + pauseMs < deadline
+              refusal.kind === "overBudget" && now() + pauseMs < deadline
                 ? Effect.flatMap(
                   Random.nextBetween(0, pauseMs),
                   (ms) => Effect.delay(attempt(deadline - now() - ms, 2 * pauseMs), ms)

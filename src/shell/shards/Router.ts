@@ -10,7 +10,7 @@ import { isValues } from "../../client/Frontend.ts"
 import type { ReadKeys, ReadResult } from "../../client/Frontend.ts"
 import { holdOf, kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
-import { isConverted, isDoubted } from "../../client/Servers.ts"
+import { overdue, reserved } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { keysOf, livesOf } from "../../kv/Map.ts"
 import type { Operation } from "../../kv/Map.ts"
@@ -142,7 +142,7 @@ const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
  * The reply to a request of the lock protocol. The rules refuse one only in a converted shard, because old logs must
  * replay as they did. The router refuses it in every shard, so no new lock reaches a log.
  */
-const refusedAsReserved: Effect.Effect<Answer<never>> = Effect.succeed({ type: "refused", reason: isConverted })
+const refusedAsReserved: Effect.Effect<Answer<never>> = Effect.succeed(reserved)
 
 /** Of the reserved names, a client may read those of a listing's pages, and may write none. */
 const isUnreadable = (key: string): boolean => isReserved(key) && !isScanName(key)
@@ -258,7 +258,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
 
   const readResult = (shard: Shard, mode: InternalReadMode, seen: Seen | undefined): ReadResult => {
     if (seen === undefined) return Effect.suspend(() => elsewhere(shard))
-    if (seen === "overdue") return Effect.succeed({ type: "refused", reason: isDoubted })
+    if (seen === "overdue") return Effect.succeed(overdue)
     return "status" in seen ? Effect.suspend(() => obstructed(shard, seen)) : returnedOf(mode, seen)
   }
 

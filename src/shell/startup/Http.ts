@@ -37,10 +37,10 @@ type Routes<R> = Layer.Layer<never, never, R | HttpRouter.HttpRouter>
 const guard = (policy: HttpPolicy) =>
   HttpRouter.middleware((handler) =>
     Effect.flatMap(HttpServerRequest.HttpServerRequest, (request) => {
-      const reason = refusalOf(toIncomingMessage(request), policy)
-      return reason === undefined
+      const refusal = refusalOf(toIncomingMessage(request), policy)
+      return refusal === undefined
         ? handler
-        : Effect.succeed(HttpServerResponse.jsonUnsafe({ type: "refused", reason }, { status: 403 }))
+        : Effect.succeed(HttpServerResponse.jsonUnsafe({ type: "refused", ...refusal }, { status: 403 }))
     }), { global: true })
 
 /** A caller without a valid certificate completes the handshake, for health and metrics, and has no role. */

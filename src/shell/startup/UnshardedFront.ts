@@ -7,7 +7,7 @@ import { Front } from "../../client/Frontend.ts"
 import type { ReadResult, WholeMap } from "../../client/Frontend.ts"
 import { holdOf, kindOf, readModeOf, returnedOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
-import { isDoubted } from "../../client/Servers.ts"
+import { overdue } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { valuesAt } from "../../kv/Reads.ts"
 import type { KV, Reply } from "../../kv/Sessions.ts"
@@ -20,7 +20,7 @@ import { writtenInStore } from "../tracking/writtenKeys.ts"
 import { serveWatches } from "../watch/serveWatches.ts"
 import type { WatchedReplica, WatchSource } from "../watch/WatchSource.ts"
 
-const expiryUnknown = Effect.succeed<Answer<never>>({ type: "refused", reason: isDoubted })
+const expiryUnknown = Effect.succeed(overdue)
 
 /** The answer of a server whose replica has not started yet. */
 const notStarted = Effect.succeed<Answer<never>>({ type: "notLeader", leader: null })

@@ -187,14 +187,20 @@ test("a watch that has listed outlasts a minute of refusals, at a few attempts a
 })
 
 const sharding = { shards: 1, hashTags: false }
-const rebuilt: Step = { type: "unsent", reason: "the sharding differs: the server has 2 shards" }
+const rebuilt: Step = { type: "unsent", kind: "otherCluster", reason: "any words" }
 const down: Step = { type: "unsent", reason: "connection refused" }
 
 test.each([rebuilt, down])("a watch fails after a rebuild with another sharding, while s1 gives $reason", (ofFirst) => {
   const script: Script = ({ server }, n) =>
     n === 0 ? [view({ a: "1" }), 5, lost] : [server === "s1" ? ofFirst : rebuilt]
   const { result } = run(script, (clerk) => Effect.timeout(updates(2)(clerk), 60_000), { sharding })
-  expect(result).toMatch(/not done: s\d: the sharding differs: the server has 2/)
+  expect(result).toMatch(/not done: s\d: any words/)
+})
+
+test("a watch goes on while the reasons of failures only speak of another sharding", () => {
+  const unsent: Step = { type: "unsent", reason: "the sharding differs: the server has 2 shards" }
+  const script: Script = (_, n) => n === 0 ? [view({ a: "1" }), 5, lost] : [unsent]
+  expect(run(script, (clerk) => Effect.timeout(updates(2)(clerk), 60_000), { sharding }).result).toMatch(/TimeoutError/)
 })
 
 test("a watch outlasts an election while one address belongs to a cluster with another sharding", () => {

@@ -9,7 +9,7 @@ import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { readModes } from "../../../src/client/ReadMode.ts"
 import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
-import { isDoubted } from "../../../src/client/Servers.ts"
+import { overdue } from "../../../src/client/Servers.ts"
 import type { Answer, Servers, Values } from "../../../src/client/Servers.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { nowMs } from "../../check/runs/simulation/replicas/virtualTime.ts"
@@ -17,7 +17,7 @@ import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
 const timeoutMs = 3_000
 const direct: Answer<Values> = { type: "replied", reply: ["read directly"] }
-const expiring: Answer<Values> = { type: "refused", reason: isDoubted }
+const expiring: Answer<Values> = overdue
 const refused: Answer<Values> = { type: "refused", reason: "internal error" }
 
 /** `reply` gives the reply to each direct read, or `undefined` for none. Without it, servers read only by the log. */

@@ -142,7 +142,11 @@ describe("Servers.watch", () => {
     const { ended } = watch()
     await until("the watch", () => source.open.length === 1)
     await pass(patience)
-    expect(await ended()).toEqual({ type: "unreachable", reason: `no answer within ${patience} ms` })
+    expect(await ended()).toEqual({
+      type: "unreachable",
+      reason: `no answer within ${patience} ms`,
+      timeoutMs: patience
+    })
     await until("no watch", () => source.open.length === 0)
     expect(clients()).toBe(1)
   })

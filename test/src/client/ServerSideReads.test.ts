@@ -7,7 +7,7 @@ import { expect, test } from "vitest"
 import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import type { ReadMode } from "../../../src/client/ReadMode.ts"
-import { isDoubted } from "../../../src/client/Servers.ts"
+import { overdue } from "../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../src/client/Servers.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
@@ -80,10 +80,7 @@ test("after a refusal, a read of one key goes through the log, and a read of sev
 })
 
 test("a read of keys that may have expired writes a log entry, and is then retried", () => {
-  const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], {
-    type: "refused",
-    reason: isDoubted
-  })
+  const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], overdue)
   expect([told, byLog, asked.length]).toEqual([[["a", null]], 2, 2])
 })
 

@@ -7,7 +7,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
 import { kindOf } from "../../../src/client/ReadMode.ts"
-import { isConverted, isDoubted } from "../../../src/client/Servers.ts"
+import { reserved, overdue } from "../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../src/client/Servers.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
@@ -22,7 +22,7 @@ import type { Obstacle } from "../../../src/shards/Access.ts"
 import { get, tableOf } from "../../../src/kv/Table.ts"
 
 const obstructed = ({ status }: Obstacle): Answer<never> =>
-  status === "LOCKED" ? { type: "busy", locked: true } : { type: "refused", reason: isConverted }
+  status === "LOCKED" ? { type: "busy", locked: true } : reserved
 
 export interface ShardAttempt {
   readonly at: number
@@ -136,7 +136,7 @@ export class ShardedServers {
         if (elsewhere !== undefined) return elsewhere
         const content = this.content(shard)
         const seen = Read(content, content.kv.time, keys, kindOf(mode))
-        if (seen === "overdue") return { type: "refused", reason: isDoubted }
+        if (seen === "overdue") return overdue
         return "status" in seen ? obstructed(seen) : { type: "replied", reply: seen }
       })
     )

@@ -7,7 +7,7 @@ import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway, notDone } from "../../../src/client/Gateway.ts"
 import type { Refusal } from "../../../src/client/Gateway.ts"
 import { reservationOf } from "../../../src/client/Reservations.ts"
-import { isDoubted, Servers } from "../../../src/client/Servers.ts"
+import { overdue, Servers } from "../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../src/client/Servers.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
 import { openPartName } from "../../../src/shards/KeyListing.ts"
@@ -43,11 +43,10 @@ describe("DBSIZE without shards", () => {
 
 test("LOCKSTEP.READ does not read an overdue key if its entry fails", () =>
   runDialogue(
-    [["LOCKSTEP.READ linearizable k", `-${isDoubted}`]],
+    [["LOCKSTEP.READ linearizable k", `-OVERDUE ${overdue.reason}`]],
     testServer(new MemoryGateway(() => Effect.fail(notDone("silence"))).service, memoryReplica(), {
       ...memoryReplica(),
-      read: (_keys, mode, _shard, tell) =>
-        tell(mode === "linearizable" ? Effect.succeed({ type: "refused", reason: isDoubted }) : ["expired"])
+      read: (_keys, mode, _shard, tell) => tell(mode === "linearizable" ? Effect.succeed(overdue) : ["expired"])
     })
   ))
 
@@ -142,7 +141,7 @@ describe("The client inside a server", () => {
   ])("does not read an expired key after a reservation that was %s", (_, answer, expected) => {
     const look = (mode: string, steps: ReadonlyArray<string>): Answer<Values> => {
       if (steps.length === 0) return { type: "busy", locked: true }
-      if (mode === "linearizable") return { type: "refused", reason: isDoubted }
+      if (mode === "linearizable") return overdue
       const hasEntry = answer === undefined || steps.includes("get")
       return { type: "replied", reply: [hasEntry ? null : "expired", "b"] }
     }
@@ -159,7 +158,7 @@ describe("The client inside a server", () => {
 
   test("reads by log time only after its entry has a reply, and is refused without one", () => {
     const look = (mode: string): Answer<Values> =>
-      mode === "linearizable" ? { type: "refused", reason: isDoubted } : { type: "replied", reply: ["a", "b"] }
+      mode === "linearizable" ? overdue : { type: "replied", reply: ["a", "b"] }
     const read = (gateway: Gateway["Service"]) => gateway.read(["k", "l"], 1000)
     expect(run(read, undefined, look)).toEqual({ result: ["a", "b"], steps: ["get"] })
     expect(run(read, () => ({ type: "unreachable", reason: "silence" }), look).result).toBe("Unavailable")

@@ -12,7 +12,7 @@ import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk, ClerkError } from "../../../src/client/Clerk.ts"
 import { connect } from "../../../entries/client.ts"
 import { lock } from "../../../src/client/Lock.ts"
-import { isConverted, isDoubted, patiently, Servers } from "../../../src/client/Servers.ts"
+import { reserved, overdue, patiently, Servers } from "../../../src/client/Servers.ts"
 import type { Answer } from "../../../src/client/Servers.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
@@ -32,8 +32,7 @@ const clerkWith = (delay: Effect.Effect<unknown>, more: Partial<Servers["Service
   Effect.provideService(makeClerk({ patience: 10_000 }), Servers, {
     ids: ["s1"],
     ask: (_, request, timeoutMs) => patiently(Effect.as(delay, success(request)), timeoutMs),
-    look: (_, [key]) =>
-      Effect.succeed(key === "expired" ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] }),
+    look: (_, [key]) => Effect.succeed(key === "expired" ? overdue : { type: "replied", reply: [null] }),
     ...more
   })
 
@@ -176,7 +175,7 @@ test("a full queue delays neither a timeout nor the refusal of an invalid TTL, a
 test("a transaction across shards keeps its deadline behind 1,024 others", () => {
   const failure = simulate(function*() {
     let isDown = false
-    const refusal = Effect.succeed({ type: "refused", reason: isConverted } as const)
+    const refusal = Effect.succeed(reserved)
     const clerk = yield* clerkWith(Effect.void, {
       shardOf: Number,
       ask: (_, __, timeoutMs) => isDown ? patiently(Effect.never, timeoutMs) : refusal,

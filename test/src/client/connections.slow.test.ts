@@ -10,7 +10,7 @@ import { Front } from "../../../src/client/Frontend.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { connect } from "../../../entries/client.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
-import { protocolMismatch, Servers } from "../../../src/client/Servers.ts"
+import { overdue, protocolMismatch, Servers } from "../../../src/client/Servers.ts"
 import { layerLocalRouting } from "../../../src/shell/startup/LocalRouting.ts"
 
 const bulk = (text) => `$${text.length}\r\n${text}`
@@ -32,7 +32,7 @@ const standIn = async (cluster, replies = {}) => {
       for (const [, name] of `${bytes}`.matchAll(/\*\d+\r\n\$\d+\r\n([A-Z.]+)\r\n/g)) {
         commands.push(name)
         const given = { ...usual, ...replies }[name] ?? "-ERR unknown command"
-        const reply = typeof given === "function" ? given(number) : given
+        const reply = typeof given === "function" ? given(number, socket) : given
         isSilent ||= reply === undefined
         if (!isSilent) socket.write(`${reply}\r\n`)
       }
@@ -93,11 +93,12 @@ const allKinds = {
 }
 
 describe.each([
-  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "that of Lockstep 0.9.3"],
-  ["a later protocol", `-ERR ${protocolMismatch("99", "3")}`, "version 99"]
-])("a server of %s", (_, refusal, version) => {
+  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "wrong number of arguments"],
+  ["a protocol whose refusal has other words", "-ERR any words", "any words"],
+  ["a later protocol", `-ERR ${protocolMismatch("99", "3")}`, "the server has version 99"]
+])("a server of %s", (_, refusal, detail) => {
   const start = () => standIn("ours", { "LOCKSTEP.SERVERS": refusal })
-  const cause = `the protocol differs: the server has ${version}`
+  const cause = `the protocol differs: ${detail}`
   const { "a forwarded write": forward, ...ofLibrary } = allKinds
   /** Longer than the test may take, so no call ends by a timeout. */
   const patience = 3_600_000
@@ -135,8 +136,17 @@ describe.each([
   })
 })
 
+test.each([
+  ["OVERDUE any words", true],
+  [overdue.reason, false]
+])("whether a read goes through the log after the error `%s`: %s", async (error, usesLog) => {
+  const server = await standIn("ours", { "LOCKSTEP.READ": `-${error}`, "LOCKSTEP.DO": "$-1" })
+  await clientOf(server, 60_000).get("k", { read: "follower" }).catch(() => {})
+  expect(server.commands.at(-1)).toBe(usesLog ? "LOCKSTEP.DO" : "LOCKSTEP.READ")
+})
+
 test("a server without room is tried again", async () => {
-  const full = (connection) => connection === 1 ? "-ERR max number of clients reached" : "*0"
+  const full = (connection, socket) => connection === 1 ? void socket.end("-ERR any words\r\n") : "*0"
   const server = await standIn("ours", { "LOCKSTEP.SERVERS": full })
   await clientOf(server, 60_000).put("k", "v")
   expect(server.sockets.length).toBeGreaterThan(1)

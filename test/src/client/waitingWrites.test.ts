@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk, ClerkError } from "../../../src/client/Clerk.ts"
-import { isConverted, patiently, Servers } from "../../../src/client/Servers.ts"
+import { reserved, patiently, Servers } from "../../../src/client/Servers.ts"
 import type { Answer } from "../../../src/client/Servers.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
@@ -102,7 +102,7 @@ test.for<[string, Behaviour, (clerk: Clerk) => Call, string]>([
 test("a transaction across shards names the cause behind 1,024 others", () => {
   const errors = simulate(30, function*(clerk, server) {
     const swap = (): Call => clerk.swap([], [["1", "v"], ["2", "v"]])
-    server.behaviour = { type: "refused", reason: isConverted }
+    server.behaviour = reserved
     yield* Effect.ignore(swap())
     server.behaviour = down
     return yield* errorsOf(1030, swap)

@@ -5,7 +5,6 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import { describe, expect, test } from "vitest"
 import { notDone } from "../../../../src/client/Gateway.ts"
-import { silentForTooLong } from "../../../../src/client/SilentShards.ts"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import type { View } from "../../../../src/shell/resp/TransactionView.ts"
 import { bulk, integer } from "../../../../src/wire/Resp.ts"
@@ -47,11 +46,20 @@ test("increments of the same keys through three servers all finish, and none is 
 
 test("a command on a silent shard fails alone, although it shares a key with the others of its batch", async () => {
   const { service } = new MemoryGateway(slowly)
-  const refusal = notDone(`the group of shard 2 ${silentForTooLong}`)
+  const refusal = notDone("any words", { kind: "silentShard" })
   const read: typeof service.read = (keys) => keys.includes("silent") ? Effect.fail(refusal) : service.read(keys)
   const turns = new OptimisticCommands({ gateway: { ...service, read }, now: () => 0, commandTimeout: 60_000 })
   const jobs = [add("k"), add("k", "silent"), add("k")].map((job) => Effect.catch(turns.take(job), Effect.succeed))
   expect(await Effect.runPromise(Effect.all(jobs, { concurrency: 3 }))).toEqual([integer(1), refusal, integer(2)])
+})
+
+test("a batch fails as a whole if its refusal only speaks of a silent shard", async () => {
+  const { service } = new MemoryGateway(slowly)
+  const refusal = notDone("the group of shard 2 has not replied for 5 s")
+  const read: typeof service.read = (keys) => keys.includes("silent") ? Effect.fail(refusal) : service.read(keys)
+  const turns = new OptimisticCommands({ gateway: { ...service, read }, now: () => 0, commandTimeout: 60_000 })
+  const jobs = [add("k"), add("k", "silent"), add("k")].map((job) => Effect.catch(turns.take(job), Effect.succeed))
+  expect(await Effect.runPromise(Effect.all(jobs, { concurrency: 3 }))).toEqual([integer(1), refusal, refusal])
 })
 
 describe("a command that does not finish", () => {

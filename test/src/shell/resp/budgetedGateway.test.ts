@@ -15,7 +15,7 @@ const fetchValues = (budget: ByteBudget, ...rounds: ReadonlyArray<number>): stri
     ReadMeter.use((meter) =>
       rounds.every((count) => Array.from({ length: count }, () => 100).every(meter!("k")))
         ? Effect.succeed([])
-        : Effect.fail(notDone(isOverBudget))
+        : Effect.fail(notDone(isOverBudget, { kind: "overBudget" }))
     )
   const gateway = withBudgetedReads({ ...new MemoryGateway().service, read }, budget, () => 0, 1)
   return Effect.runSync(
@@ -50,7 +50,7 @@ test("made values are refused at the ceiling, and are released by an interruptio
   const { execute } = withBudgetedWrites(new MemoryGateway(() => Effect.never).service, budget)
   const write = execute({ op: "put", key: "k", value: "v".repeat(3000) })
   const first = Effect.runFork(write)
-  expect(Effect.runSync(Effect.flip(write))).toEqual(notDone(isOverBudget))
+  expect(Effect.runSync(Effect.flip(write))).toEqual(notDone(isOverBudget, { kind: "overBudget" }))
   first.interruptUnsafe()
   expect(budget.held).toBe(0)
 })

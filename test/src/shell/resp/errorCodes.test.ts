@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import { layerClerks } from "../../../../src/client/Clerks.ts"
 import { Gateway } from "../../../../src/client/Gateway.ts"
-import { hasNoRoom, Servers } from "../../../../src/client/Servers.ts"
+import { Servers } from "../../../../src/client/Servers.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { Terminal, testServer } from "./fakes.ts"
 
@@ -47,7 +47,7 @@ describe.each([
   })
 
   test("gets BUSY if the reason only mentions a code", async () => {
-    const reason = `the shard is silent (earlier failure: s2: ${hasNoRoom})`
+    const reason = "the shard is silent (earlier failure: s2: ERR max number of clients reached)"
     expect(await replyTo(command, requests, { type: "refused", reason })).toMatch(/^-BUSY not done: .* ERR /)
   })
 })

@@ -1,7 +1,7 @@
 // Goal: no command runs for a role that lacks it. Method: every command that the server lists, under every role.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
-import { isDoubted } from "../../../../src/client/Servers.ts"
+import { overdue } from "../../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import type { Role } from "../../../../src/wire/Authorization.ts"
 import { MemoryGateway, memoryReplica, slowRead, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
@@ -46,9 +46,7 @@ test("only an administrator or a server may clear the store in a session", async
 test("the server resolves an uncertain expiry through the log for a read-only client, which has no session", async () => {
   const gateway = new MemoryGateway()
   const answer = (): Effect.Effect<Answer<Values>> =>
-    Effect.sync(() =>
-      gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] }
-    )
+    Effect.sync(() => gateway.operations.length === 0 ? overdue : { type: "replied", reply: [null] })
   const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), read: slowRead(answer) })
   const terminal = new Terminal(server, { ...testClient(), role: "read-only" })
   expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toBe("$-1\r\n")

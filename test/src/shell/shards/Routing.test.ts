@@ -5,7 +5,7 @@ import * as Queue from "effect/Queue"
 import { describe, expect, test } from "vitest"
 import { readAnswer } from "../../../../src/client/Frontend.ts"
 import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
-import { isConverted, isDoubted } from "../../../../src/client/Servers.ts"
+import { reserved, overdue } from "../../../../src/client/Servers.ts"
 import type { Operation, Swap } from "../../../../src/kv/Map.ts"
 import type { Request } from "../../../../src/kv/Sessions.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
@@ -142,7 +142,7 @@ describe.each(["converted", "unconverted"])("A shard that is %s", (state) => {
       s.read(["k", lockOf("k")]),
       s.read([recordOf("1.0.x")])
     ]
-    expect(answers).toEqual(answers.map(() => ({ type: "refused", reason: isConverted })))
+    expect(answers).toEqual(answers.map(() => reserved))
     expect(s.log.entries).toHaveLength(entries)
   })
 
@@ -172,7 +172,7 @@ describe("A read", () => {
     expect(s.read(["lasting", "k"])).toEqual(["v", "v"])
     s.env.elapsedMs = 101 - ahead
     for (const mode of [...confirmedModes, "lease"] as const) {
-      expect(s.read(["lasting", "k"], mode), mode).toEqual({ type: "refused", reason: isDoubted })
+      expect(s.read(["lasting", "k"], mode), mode).toEqual(overdue)
     }
     expect([s.read(["lasting"]), s.read(["k"], "stale")]).toEqual([["v"], ["v"]])
   })

@@ -6,7 +6,7 @@ import { expect, test } from "vitest"
 import { Front, readAnswer } from "../../../../src/client/Frontend.ts"
 import { afterEntry } from "../../../../src/client/ReadMode.ts"
 import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
-import { isDoubted } from "../../../../src/client/Servers.ts"
+import { overdue } from "../../../../src/client/Servers.ts"
 import { lastingFrom } from "../../../../src/kv/expiringKeys.ts"
 import type { Swap } from "../../../../src/kv/Map.ts"
 import { apply, InitKV } from "../../../../src/kv/Sessions.ts"
@@ -21,7 +21,6 @@ const stateWith = (more: Partial<Swap>): KV => {
   return apply(kv, 2, { time: 1_000, request: { type: "command", session: 1, seq: 1, first: 1, operation } }).kv
 }
 const expiring = stateWith({ lives: [["k", 100]] })
-const overdue = { type: "refused", reason: isDoubted }
 
 const frontOf = (replica: object) => {
   const layer = Layer.provide(layerFront, Layer.succeed(Replica, replica as Replica["Service"]))
