@@ -79,6 +79,7 @@ Operations ==
       append |-> [operation |-> [op |-> "append", key |-> K, value |-> ""], when |-> always],
       add |-> [operation |-> [op |-> "add", key |-> K, value |-> "0"], when |-> {Nil, "0"}],
       create |-> [operation |-> [op |-> "cas", key |-> K, from |-> Nil, to |-> "0"], when |-> {Nil}],
+      lock |-> [operation |-> [op |-> "lock", key |-> K, lease |-> 0], when |-> {Nil}],
       delete |-> [operation |-> [op |-> "delete", key |-> K], when |-> {"", "0"}],
       remove |-> [operation |-> [op |-> "remove", keys |-> <<K, "other">>], when |-> {"", "0"}],
       clear |-> [operation |-> [op |-> "clear"], when |-> {"", "0"}],

@@ -43,6 +43,7 @@ export const Operations: Readonly<
   append: { operation: { op: "append", key: K, value: "" }, when: always },
   add: { operation: { op: "add", key: K, value: "0" }, when: [null, "0"] },
   create: { operation: { op: "cas", key: K, from: null, to: "0" }, when: [null] },
+  lock: { operation: { op: "lock", key: K, lease: 0 }, when: [null] },
   delete: { operation: { op: "delete", key: K }, when: ["", "0"] },
   remove: { operation: { op: "remove", keys: [K, "other"] }, when: ["", "0"] },
   clear: { operation: { op: "clear" }, when: ["", "0"] },

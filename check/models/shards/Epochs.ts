@@ -86,7 +86,7 @@ const applied = (isSharded: boolean, before: Content, value: string): Applied =>
 
 const logged = (isSharded: boolean, before: Content, request: Request, elapsed: number = 0): Applied => {
   const value = isSharded
-    ? group.encode({ type: "serve", shard: 1, request }, elapsed, groupOf(before))
+    ? group.encode({ type: "serve", shard: 1, request }, before.kv.time + elapsed, groupOf(before))
     : mapMachine.encode(request, elapsed, { ...before.kv, bytes: 0 })
   return applied(isSharded, before, value)
 }
