@@ -99,12 +99,12 @@ const ledger: Forms["ledger"] = (shard) =>
   )
 
 /** The view of a value of the map. `none` stands for Nil. */
-const viewOf = (data: Value, key: Value, none: Term): Term => {
-  const value = asTerm(apply(data, [asTerm(key)]), "Id")
+const viewOf = (stored: Value, none: Term): Term => {
+  const value = asTerm(stored, "Id")
   return value === nil ? none : ite(eq(value, nil), none, asOpaque(value))
 }
 
-const valueIn = (data: Value, key: Value): Term => viewOf(data, key, noRow)
+const valueIn = (data: Value, key: Value): Term => viewOf(apply(data, [asTerm(key)]), noRow)
 
 const endIn = (ends: Value, key: Value): Term => {
   const { at, domain } = asFunction(ends)
@@ -182,12 +182,13 @@ export const inSpec: Forms = {
     isConverted: () => TRUE,
     valuesAt: (...args) =>
       byShape(evaluator.unfolded(definitionIn(evaluator.modules, "valuesAt"))(...args), withValues),
+    valueOf: (...args: Operator[]) =>
+      viewOf(evaluator.unfolded(definitionIn(evaluator.modules, "valueOf"))(...args), nullCell),
     // The proof does not read these operators.
     executeAt: (time, ends, data, op) => executedAt(evaluator, resultOf)(time!(), ends!(), data!(), op!()),
     keysOf: (op) => anySet("keysOf", [asOpaque(op!())], "Word"),
     isReserved: uninterpreted("isReserved", "Bool"),
     readValue: (_store, key) => orNil("readValue", [asTerm(key!())], "Bool"),
-    valueOf: (data, key) => viewOf(data!(), key!(), nullCell),
     lastingText: (store, time, key) =>
       lasting(valueIn(field(store!(), "data"), key!()), endIn(field(store!(), "ends"), key!()), time!()),
     versionOf: (store, keys) =>

@@ -139,6 +139,9 @@ describe.skipIf(!solver)(`Atomic commit, of an edited specification${withoutSolv
         result
       ]])
   )
+
+  test("is not proved if `lock` gets another key", () =>
+    expectFailure("spec", "Lock / MapIsStored", [["spec/LockRules.tla", "key |-> @.key", `key |-> "other"`]]))
 })
 
 describe.skipIf(!solver)(`Atomic commit, of edited code${withoutSolver}`, () => {

@@ -59,12 +59,7 @@ describe.skipIf(!solver)(`the proof of migration${withoutSolver}`, () => {
     ["reuses a session's id", "next = content.opened + 1", "next = content.opened", "once Open"],
     ["does not count a lock", "isNumbered(request) ?", `request.type === "open" ?`, "LocksRaiseCounter"],
     ["resets the counter", "? next : content.opened,", "? next : 0,", "once Command / IdsAreCounted"],
-    [
-      "resets the counter of a shard without sessions",
-      "? next : content.opened,",
-      "? next : kv.sessions.size === 0 ? 0 : content.opened,",
-      "once Command"
-    ],
+    ["lowers the counter", "? next : content.opened,", "? next : content.opened - 1,", "once Command / IdsAreCounted"],
     ["reuses a token", "sessionIdAt(advanced, next)", "sessionIdAt(advanced, content.opened)", "TakesEffectOnce"],
     ["ignores an obstacle", "if (obstacle !== undefined) return Done(g, [obstacle])", "", "StopsAtObstacles"],
     ["misses a changed expiry", " || kv.ends !== advanced.ends", "", "CountsWrites"],
