@@ -65,9 +65,8 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "kv-window",
     "kv-ends",
     "locks",
-    "locks-asked",
-    "locks-ephemeral",
-    "locks-deleted"
+    "locks-deleted",
+    "locks-retried"
   ],
   "src/shards": [
     "shards-move",

@@ -122,7 +122,7 @@ const nearMisses = [
   [
     "15b-lost-update",
     "Anna reads after the write of Bob",
-    "pass 12; look Bob; take Bob; read Bob; write Bob; read Anna; write Anna"
+    "pass 12; take Bob; read Bob; write Bob; read Anna; write Anna"
   ]
 ]
 

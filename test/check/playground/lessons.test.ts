@@ -45,7 +45,7 @@ describe("the lessons", () => {
     expect(rulesOf(mutant).engine.runScenario(data.lessons[id]!, id).differences).toEqual([])
   })
 
-  // A link finds its paragraph by these commands, so a released digest must never change.
+  // A link finds its paragraph by these commands, so a released digest changes only with a translation of old links.
   it.each(Object.entries(digests))("%s has the commands and paragraphs of its release", (id, digest) => {
     const part = parts.find((other) => other.id === id)!
     const routes = routesOf(part, rulesOf(part.mutant).engine)

@@ -35,10 +35,6 @@ const raftValue = (value: unknown, name: string): Value => {
   return "voters" in value ? raft.configurationValue(value as never) : value as Value
 }
 
-/** The specification has one lock, so its operators take no name. It stores a token as a number, not as a text. */
-const lockArguments = (args: Call["args"], count: number): ReadonlyArray<unknown> =>
-  args.slice(args.length > count ? 1 : 0).map((arg) => typeof arg === "string" ? Number(arg) : arg)
-
 /** `part` inside the LETs that surround it in `tree`. Quantifiers are left out, so a bound variable has no value. */
 const inScope = (tree: unknown, part: Node): Node | undefined => {
   if (typeof tree !== "object" || tree === null) return undefined
@@ -74,7 +70,6 @@ export const specValues = (texts: Texts): (call: Call, text: string) => Value =>
     if (part === undefined) throw new Error("the text is no expression of the operator")
     settings = (args[0] as Server).settings
     const convert = file.startsWith("src/raft/") ? raftValue : storeValue
-    const given = file === "src/kv/Locks.ts" ? lockArguments(args, params.length) : args
-    return evaluator.value(part, Object.fromEntries(params.map((param, n) => [param, convert(given[n], param)])))
+    return evaluator.value(part, Object.fromEntries(params.map((param, n) => [param, convert(args[n], param)])))
   }
 }

@@ -17,6 +17,7 @@ import {
 } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
+import { isAboutLocks, lockLesson, withoutLooks } from "./earlierLocks.ts"
 import { fragmentOf, readFragment } from "./link.ts"
 import type { Linked } from "./link.ts"
 
@@ -76,6 +77,14 @@ const openLinked = ({ lesson, step, text }: Linked): void => {
   goTo(path[step]!)
 }
 
+/** A run of locks that today's rules cannot repeat gives way to the lesson on locks. */
+const openStored = (linked: Linked): void => {
+  attempt(() => openLinked(withoutLooks(linked)))
+  if (getSession().error === undefined || !isAboutLocks(linked)) return
+  openLesson(lockLesson)
+  fail("link: this run does not fit the rules of locks, which changed after version 0.11.0. This lesson shows them.")
+}
+
 /** Opens the lesson or the run of the page's URL, if the URL has one. */
 export const openLink = async (): Promise<void> => {
   if (location.hash.length <= 1) return
@@ -84,10 +93,7 @@ export const openLink = async (): Promise<void> => {
   if (lesson !== undefined) return openLesson(lesson)
   const near = /^[\w-]{1,80}$/.test(name) ? namesNear(name, ids) : []
   if (near.length > 0) return fail(`link: no lesson #${name}; did you mean #${near.join(" or #")}?`)
-  await readFragment(location.hash).then(
-    (linked) => attempt(() => openLinked(linked)),
-    (error: Error) => fail(error.message)
-  )
+  await readFragment(location.hash).then(openStored, (error: Error) => fail(error.message))
 }
 
 /** Opens the lesson or scenario that the page was written with, or else the first lesson. */

@@ -7,7 +7,7 @@ import { lockStateOf } from "./lockState.ts"
 import type { LockClient } from "./lockState.ts"
 
 const Client = ({ acts, client }: { readonly client: LockClient; readonly acts: boolean }): JSX.Element => {
-  const { hasLooked, name, pause, read, token, write } = client
+  const { awaitsReply, name, pause, read, token, write } = client
   return (
     <div class="lock-client" data-client={name} data-paused={pause > 0}>
       <div class={acts ? "lock-box changed" : "lock-box"}>
@@ -19,7 +19,7 @@ const Client = ({ acts, client }: { readonly client: LockClient; readonly acts: 
             “I hold the lock, with <b>token {token}</b>.”
           </p>
         )}
-        {hasLooked && <p>“I have read the newest token.”</p>}
+        {awaitsReply && <p>“My request got no reply.”</p>}
         {read !== undefined && <p>“I read {read}, so I will write&nbsp;{read + 1}.”</p>}
       </div>
       <p class="lock-write" data-accepted={write?.isAccepted}>
@@ -36,7 +36,7 @@ const Client = ({ acts, client }: { readonly client: LockClient; readonly acts: 
 }
 
 export const LockPicture = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
-  const { clients, counter, hasExpired, lock, newestToken, time, writes } = lockStateOf(useSession().engine, moment)
+  const { clients, counter, hasExpired, lock, time, writes } = lockStateOf(useSession().engine, moment)
   return (
     <div class="lock-picture">
       <div class="lock-row">
@@ -56,9 +56,6 @@ export const LockPicture = ({ moment }: { readonly moment: ModelMoment }): JSX.E
           <p class={hasExpired ? "changed" : undefined}>
             lock <b>{lock === undefined ? "free" : lock.holder ?? "held"}</b>{" "}
             <small>{lock === undefined ? hasExpired && "expired" : `token ${lock.token}, until ${lock.until} s`}</small>
-          </p>
-          <p>
-            newest token <b>{newestToken ?? "none"}</b>
           </p>
           <p>
             counter <b>{counter}</b> <small>accepted writes: {writes}</small>

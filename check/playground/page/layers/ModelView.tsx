@@ -32,8 +32,7 @@ const pictureOf = (moment: ModelMoment): readonly [title: string, JSX.Element] =
     case "transactions":
       return ["Two-phase commit", <TransactionPicture moment={moment} spec={spec} />]
     case "locks":
-      // The picture has neither the owner's key nor the shared counter, which the other models of locks use.
-      if (spec.asking === undefined && spec.ephemeral !== true) return ["A lock", <LockPicture moment={moment} />]
+      return ["A lock", <LockPicture moment={moment} />]
   }
   return ["State", <StateLines moment={moment} />]
 }

@@ -150,20 +150,13 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
       + "session, because the command may have taken effect."
   },
   Locks: {
-    ticketOf: "A ticket is a value of the lock that is no token, and is used only once.",
-    isTicket: "A lock has a ticket while its holder draws a token.",
-    needsTicket: "Without a token key, a client holds the lock while it draws, so that no other holder comes between.",
-    Hold: "A client acquires a free lock with a ticket, and draws its token afterwards.",
-    tokenFor: "A token is the drawn number, and exceeds the latest token.",
-    Take: "A client acquires a lock if the lock is free and no newer token exists. The lock expires with its lease.",
-    Renew: "A client extends its lease only if it still holds the lock with the same token.",
-    Release: "A client releases a lock only if it still holds the lock with the same token.",
-    ownerRecord: "The owner's key names the token that the owner has.",
-    Owned: "An acquisition records its owner together with its token.",
-    fenceKey: "An ephemeral token is valid while its lock is held, and any other token until the next acquisition.",
-    isValid: "An owner keeps its token only if a write with that token would succeed.",
-    Keep: "An owner that asks for its own lock again keeps its token, and its lease restarts.",
-    Guarded: "A guarded write takes effect only if no newer fencing token exists."
+    tokenFor: "A token is a fixed base plus a number of the counter, which no command can write.",
+    isNumbered: "A new session and a `lock` each use up one number of the counter.",
+    Numbered: "A `lock` gets its token when its entry is applied. The counter only grows, so the token is greater than "
+      + "all earlier ones.",
+    Guarded: "A guarded write takes effect only while the lock's key has the writer's token.",
+    Renew: "A client extends its lease only while the lock's key has its token.",
+    Release: "A client releases a lock only while the lock's key has its token."
   },
   Sessions: {
     Advance: "Each entry carries a time. Sessions and keys expire by that time, so all servers drop them at the same "
@@ -175,7 +168,8 @@ export const ruleSentences: Readonly<Record<string, Readonly<Record<string, stri
     applyOn: "The state machine first advances to the entry's time. It then opens a session or executes a command.",
     storeMachine: "The key-value store is one state machine. The sessions pass each new operation to it.",
     Execute: "The key-value store executes a command by the rule that all state machines share.",
-    apply: "The key-value store applies an entry by the rule that all state machines share."
+    apply:
+      "The key-value store gives a `lock` its token, and applies the entry by the rule that all state machines share."
   },
   Coordinator: {
     Enter: "The coordinator enters a phase and lists the shards to ask. Its first outcome is final.",

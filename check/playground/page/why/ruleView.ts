@@ -214,9 +214,7 @@ export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = 
       if (shortText(site.value) === undefined) continue
       const mark = { ...range, kind: "value", label: `${site.name} = ${shortText(site.value)}` } as const
       marks.push(mark)
-      // The code stores a lock's token as a text, and the specification stores a number.
-      const differs = Array.isArray(site.value) || (file === "src/kv/Locks.ts" && typeof site.value === "string")
-      if (!differs && !site.isInLoop) markTla(definitionOf(site.name!, spec, operator), mark)
+      if (!Array.isArray(site.value) && !site.isInLoop) markTla(definitionOf(site.name!, spec, operator), mark)
     }
   }
   return {

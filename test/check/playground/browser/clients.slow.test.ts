@@ -70,10 +70,10 @@ describe.skipIf(chromium === undefined)("the lessons about clients (needs Chromi
 
   it("draw the paused lock holder, and her refused write", async () => {
     const page = await open("paused-lock-holder", 5)
-    expect(await textOf(page, ".lock-picture")).toMatch(/^Anna paused for 12 s .*token 1.* Bob .*token 2.* lock Bob/)
+    expect(await textOf(page, ".lock-picture")).toMatch(/^Anna paused for 12 s .*token 2.* Bob .*token 4.* lock Bob/)
     await next(page)
     await next(page)
-    expect(await textOf(page, `[data-client="Anna"] .lock-write`)).toBe("↓ write 1 with token 1 ✕ refused")
+    expect(await textOf(page, `[data-client="Anna"] .lock-write`)).toBe("↓ write 1 with token 2 ✕ refused")
   })
 
   it("draw an ignored request as ignored", async () => {

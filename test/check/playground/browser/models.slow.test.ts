@@ -59,7 +59,7 @@ describe.skipIf(chromium === undefined)("a model run in the playground", () => {
   it("marks what a step changes in a model of each other layer", async () => {
     const page = await open({ scenario: "model lease\n" })
     const others = loadModels()
-      .filter(({ layer, name }) => name !== "locks" && !["raft", "clocks", "shards", "transactions"].includes(layer))
+      .filter(({ layer }) => !["raft", "clocks", "shards", "transactions", "locks"].includes(layer))
     for (const [spec] of Map.groupBy(others, ({ layer }) => layer).values()) {
       await page.getByLabel(/^Model/).selectOption(spec!.name)
       expect(await page.locator(".model-lines li").count(), spec!.name).toBeGreaterThan(0)
