@@ -174,7 +174,7 @@ const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title,
 export const zooIds: ReadonlyArray<string> = [...allMutants, ...allWatchers, vacuous.code, vacuous.spec].map(({ id }) => id)
 
 /** Or about locks, log time, digests or origins: models of their own, too. */
-const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations|Rehearsals)|shell\/digests\/Round|shell\/identity\/LogOrigin)/.test(file))
+const aboutShards = ({ edits, id }: Mutant): boolean => /^(LK|EP)\d/.test(id) || edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/LogTime|kv\/Reads|replica\/machine\/(Versions|Migrations|Rehearsals)|shell\/digests\/Round|shell\/identity\/LogOrigin)/.test(file))
 
 const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src\/kv|check\/models\/kv|check\/runs\/fuzz)\//.test(file))
 

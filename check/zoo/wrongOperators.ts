@@ -29,9 +29,9 @@ export const wrongOperators: ReadonlyArray<WrongOperator> = [
   },
   {
     id: "WO3",
-    title: "in the specification, every ticket is the same",
-    edit: { file: "spec/LockRules.tla", from: "ticketOf(id) == -id", to: "ticketOf(id) == -1" },
-    model: "locks-ephemeral"
+    title: "in the specification, a renewal does not extend the lease",
+    edit: { file: "spec/LockRules.tla", from: "<<<<name, lease>>>>", to: "<<<<name, Nil>>>>" },
+    model: "locks"
   },
   {
     id: "WO4",

@@ -3,7 +3,6 @@ import type { Expected, Mutant } from "./Mutant.ts"
 
 const rules = "src/kv/Epochs.ts"
 const spec = "spec/EpochRules.tla"
-const specOfTokens = "spec/LockRules.tla"
 const unsharded: Expected = { model: "epochs", name: "NeverAgain" }
 const sharded: Expected = { model: "epochs-shards", name: "NeverAgain" }
 
@@ -22,14 +21,14 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     title: "the epoch is the backup's plus a constant, so two restores issue the same ids",
     edits: [{ file: rules, from: "Math.max(proposed, sessionIdAt(kv, index))", to: "epochOf(kv) + 1000" }],
     spec: [{ file: spec, from: "Max({proposed, sessionIdAt(kv, index)})", to: "epochOf(kv) + 1000" }],
-    expected: [unsharded]
+    expected: [{ model: "epochs-backups", name: "NeverAgain" }]
   },
   {
     id: "EP3",
-    rule: "Epoch.Checked",
-    title: "a token that was computed before a restore is issued after it",
-    edits: [{ file: rules, from: "epoch === 0 || sourceOf(token) > epoch", to: "true" }],
-    spec: [{ file: specOfTokens, from: "epoch = 0 \\/ sourceOf(token) > epoch", to: "TRUE" }],
+    rule: "Lock.Greater",
+    title: "a shard does not raise its counter for a lock, so the next token is the same",
+    edits: [{ file: "src/shards/Group.ts", from: "isNumbered(request) ?", to: 'request.type === "open" ?' }],
+    spec: [{ file: "spec/Group.tla", from: "IF isNumbered(request)", to: 'IF request.type = "open"' }],
     expected: [sharded]
   },
   {
@@ -42,26 +41,34 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
   },
   {
     id: "EP5",
-    rule: "Epoch.Reissue",
-    title: "a lock holder keeps its token from the backup, although later tokens were issued",
-    edits: [{ file: rules, from: "sourceOf(token) > epoch", to: "token > epoch" }],
-    spec: [{ file: specOfTokens, from: "sourceOf(token) > epoch", to: "token > epoch" }],
+    rule: "Epoch.Tokens",
+    title: "a token comes from the log index, even after a restore",
+    edits: [{
+      file: "src/kv/Sessions.ts",
+      from: "Numbered(entry, sessionIdAt(kv, index))",
+      to: "Numbered(entry, index)"
+    }],
+    spec: [{
+      file: "spec/Sessions.tla",
+      from: "Numbered(entry, sessionIdAt(kv, index))",
+      to: "Numbered(entry, index)"
+    }],
     expected: [unsharded]
   },
   {
     id: "EP6",
     rule: "Epoch.Travels",
-    title: "a shard migrates without its epoch",
-    edits: [{ file: "src/shards/ShardDiff.ts", from: "...restored && { epoch: restored.epoch }", to: "...{}" }],
-    spec: [{ file: "spec/Group.tla", from: "|-> epochOf(after.kv)", to: "|-> 0" }],
+    title: "a shard migrates without its counter",
+    edits: [{ file: "src/shards/ShardDiff.ts", from: "change = { opened, time,", to: "change = { opened: 0, time," }],
+    spec: [{ file: "spec/Group.tla", from: "|-> after.opened", to: "|-> 0" }],
     expected: [sharded]
   },
   {
     id: "EP7",
-    rule: "Epoch.Foreign",
-    title: "a lock takes its own latest token for a user's value",
-    edits: [{ file: rules, from: "sourceOf(Number(greatest)) > session", to: "Number(greatest) > session" }],
-    spec: [{ file: specOfTokens, from: "sourceOf(greatest) > session", to: "greatest > session" }],
-    expected: [{ model: "epochs", name: "NoTokenIsForeign" }]
+    rule: "Epoch.Shards",
+    title: "a restore does not raise a shard's counter",
+    edits: [{ file: "src/shards/Epochs.ts", from: "Math.max(content.opened, proposed)", to: "content.opened" }],
+    spec: [{ file: "spec/ShardEpochs.tla", from: "Max({content.opened, proposed})", to: "content.opened" }],
+    expected: [sharded]
   }
 ]

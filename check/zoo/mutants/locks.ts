@@ -3,38 +3,35 @@ import type { Mutant } from "./Mutant.ts"
 
 const rules = "src/kv/Locks.ts"
 const spec = "spec/LockRules.tla"
+const map = "src/kv/Map.ts"
+const specOfMap = "spec/Map.tla"
 const model = "locks"
-const ephemeral = "locks-ephemeral"
-const asked = "locks-asked"
 const deleted = "locks-deleted"
+const retried = "locks-retried"
 
 export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK1",
     rule: "Lock.Fence",
     title: "a write omits its fencing token, so an expired holder overwrites the next holder's data",
-    edits: [{ file: rules, from: "({\n  ...swap,\n  from: [[fence, `${token}`], ...swap.from]\n})", to: "swap" }],
-    spec: [{ file: spec, from: "[swap EXCEPT !.from = <<<<fence, token>>>> \\o @]", to: "swap" }],
+    edits: [{ file: rules, from: "({\n  ...swap,\n  from: [[name, token], ...swap.from]\n})", to: "swap" }],
+    spec: [{ file: spec, from: "[swap EXCEPT !.from = <<<<name, token>>>> \\o @]", to: "swap" }],
     expected: [{ model, name: "NoUpdateIsLost" }, { model, name: "OldTokensAreRefused" }]
   },
   {
     id: "LK2",
     rule: "Lock.Greater",
-    title: "a lock is acquired with a token that a later holder has overtaken",
-    edits: [{ file: rules, from: "from: [[name, held], [tokenKey(name), greatest]]", to: "from: [[name, held]]" }],
-    spec: [{ file: spec, from: '<<<<"lock", held>>, <<"token", greatest>>>>', to: '<<<<"lock", held>>>>' }],
-    expected: [{ model: asked, name: "TokensGrow" }]
+    title: "a token is the id of the client's session, so an older session gets a smaller token",
+    edits: [{ file: rules, from: "token: tokenFor(number)", to: "token: tokenFor(request.session)" }],
+    spec: [{ file: spec, from: "token |-> tokenFor(number)", to: "token |-> tokenFor(entry.request.session)" }],
+    expected: [{ model, name: "TokensGrow" }]
   },
   {
     id: "LK3",
     rule: "Lock.Free",
     title: "a lock is acquired while another client holds it",
-    edits: [{
-      file: rules,
-      from: "from: [[name, held], [tokenKey(name), greatest]]",
-      to: "from: [[tokenKey(name), greatest]]"
-    }],
-    spec: [{ file: spec, from: '<<<<"lock", held>>, <<"token", greatest>>>>', to: '<<<<"token", greatest>>>>' }],
+    edits: [{ file: map, from: "valueOf(data, key) === null && operation.token", to: "operation.token" }],
+    spec: [{ file: specOfMap, from: 'value = Nil /\\ "token"', to: '"token"' }],
     expected: [{ model, name: "KeptUntilItsTime" }]
   },
   {
@@ -43,74 +40,82 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     title: "an expired holder releases the next holder's lock",
     edits: [{
       file: rules,
-      from: "from: [isMine(name, value)],\n  to: [[name, null]]",
-      to: "from: [],\n  to: [[name, null]]"
+      from: 'Guarded(name, token, { op: "swap", from: [], to: [[name, null]] })',
+      to: '({ op: "swap", from: [], to: [[name, null]] })'
     }],
-    spec: [{ file: spec, from: 'from |-> <<<<"lock", value>>>>', to: "from |-> <<>>" }],
-    expected: [{ model, name: "KeptUntilItsTime" }]
+    spec: [{ file: spec, from: "Release(name, token) == Guarded(name, token, ", to: "Release(name, token) == (" }],
+    expected: [{ model, name: "KeptUntilItsTime" }, { model, name: "OldTokensAreRefused" }]
   },
   {
     id: "LK5",
     rule: "Lock.Ends",
     title: "a lock has no TTL, so a dead holder blocks it forever",
-    edits: [{ file: rules, from: "`${token}`]],\n  lives: [[name, lease]]", to: "`${token}`]]" }],
-    spec: [{ file: spec, from: ',\n   lives |-> <<<<"lock", Lease>>>>]', to: "]" }],
-    expected: [{ model, name: "LocksEnd" }]
+    edits: [{ file: map, from: "[[operation.key, operation.lease]]", to: "[]" }],
+    spec: [{ file: specOfMap, from: "<<<<operation.key, operation.lease>>>>", to: "<<>>" }],
+    expected: [{ model, name: "LocksEnd" }, { model, name: "NothingIsLeft" }]
   },
   {
     id: "LK6",
-    rule: "Lock.Owner",
-    title: "the owner's key omits the token, so a former holder's retry returns the next holder's token",
-    edits: [{ file: rules, from: "`${value} ${owner}`", to: "owner" }],
-    spec: [{ file: spec, from: "<<value, owner>>", to: "<<owner>>" }],
-    expected: [{ model: asked, name: "OneHolder" }]
+    rule: "Lock.Ends",
+    title: "a refused acquisition restarts the lease, so a waiter keeps a dead holder's lock alive",
+    edits: [{ file: map, from: "response === false || response === null ?", to: "response === false ?" }],
+    spec: [{ file: specOfMap, from: 'operation.op = "lock" /\\ response # Nil', to: 'operation.op = "lock"' }],
+    expected: [{ model, name: "OnlyRenewalsExtend" }]
   },
   {
     id: "LK7",
-    rule: "Lock.Ephemeral",
-    title: "a lock with a token key is acquired as ephemeral, so its former holder can still write",
-    edits: [{ file: rules, from: "ephemeral && greatest === null", to: "ephemeral" }],
-    spec: [{ file: spec, from: "ephemeral /\\ greatest = Nil", to: "ephemeral" }],
-    expected: ["TokensGrow", "OldTokensAreRefused"].map((name) => ({ model: ephemeral, name }))
+    rule: "Lock.Fence",
+    title: "a renewal omits its token, so an expired holder renews the next holder's lock",
+    edits: [{
+      file: rules,
+      from: 'Guarded(name, token, { op: "swap", from: [], to: [], ',
+      to: '({ op: "swap", from: [], to: [], '
+    }],
+    spec: [{ file: spec, from: "lease) == Guarded(name, token, ", to: "lease) == (" }],
+    expected: [{ model, name: "OldTokensAreRefused" }]
   },
   {
     id: "LK8",
-    rule: "Lock.Drawn",
-    title: "a token counts on from the token key, so it repeats after a flush",
-    edits: [{ file: rules, from: "Math.max(drawn, Number(greatest) + 1)", to: "Number(greatest) + 1" }],
-    spec: [{ file: spec, from: "Max({drawn, IF", to: "Max({IF" }],
+    rule: "Lock.Greater",
+    title: "each session counts its own tokens, so two clients get the same one",
+    edits: [{ file: rules, from: "token: tokenFor(number)", to: "token: tokenFor(request.seq)" }],
+    spec: [{ file: spec, from: "token |-> tokenFor(number)", to: "token |-> tokenFor(entry.request.seq)" }],
     expected: ["OneHolder", "TokensGrow"].map((name) => ({ model: deleted, name }))
   },
   {
     id: "LK9",
-    rule: "Lock.Owner",
-    title: "a retry gets a new token, so a holder whose reply was lost is fenced by its own retry",
-    edits: [{ file: rules, from: "!isTicket(held) &&", to: "isTicket(held) &&" }],
-    spec: [{ file: spec, from: "== ~ isTicket(held)", to: "== isTicket(held)" }],
-    expected: [{ model: asked, name: "AskedAgainIsTheSame" }]
+    rule: "KV.SameSeq",
+    title: "a retried acquisition is executed again, so it is refused by its own lock, or takes a deleted one",
+    edits: [{
+      file: "src/kv/Sessions.ts",
+      from: "if (known !== undefined) {",
+      to: 'if (known !== undefined && (operation as Operation).op !== "lock") {'
+    }],
+    spec: [{
+      file: "spec/Sessions.tla",
+      from: "ELSE IF seq \\in DOMAIN s.replies",
+      to: 'ELSE IF seq \\in DOMAIN s.replies /\\ command.operation.op # "lock"'
+    }],
+    expected: [
+      { model: retried, name: "RetryChangesNothing" },
+      { model: retried, name: "OnlyLockCreates" },
+      { model: "epochs-shards", name: "RetryKeepsItsReply" }
+    ]
   },
   {
     id: "LK10",
-    rule: "Lock.Ticket",
-    title: "a client draws without a ticket although the token key is absent, so its token follows a greater one",
-    edits: [{ file: rules, from: "held === null && greatest === null", to: "false" }],
-    spec: [{ file: spec, from: "held = Nil /\\ greatest = Nil", to: "FALSE" }],
-    expected: [ephemeral, deleted].map((model) => ({ model, name: "TokensGrow" }))
-  },
-  {
-    id: "LK11",
-    rule: "Lock.Drawn",
-    title: "a token ignores the token key, so it repeats one of a client of an earlier version",
-    edits: [{ file: rules, from: "Math.max(drawn, Number(greatest) + 1)", to: "drawn" }],
-    spec: [{ file: spec, from: "Max({drawn, IF greatest = Nil THEN 1 ELSE greatest + 1})", to: "drawn" }],
-    expected: [{ model: "locks-older", name: "TokensGrow" }]
-  },
-  {
-    id: "LK12",
-    rule: "Lock.Ephemeral",
-    title: "an ephemeral lock writes the token key, which stays for ever",
-    edits: [{ file: rules, from: "ephemeral && greatest === null ? name : tokenKey(name)", to: "tokenKey(name)" }],
-    spec: [{ file: spec, from: 'IF ephemeral /\\ greatest = Nil THEN "lock" ELSE "token"', to: '"token"' }],
-    expected: [{ model: ephemeral, name: "NothingIsLeft" }]
+    rule: "Lock.Fence",
+    title: "a renewal stores the token again without a condition, so a deleted lock returns",
+    edits: [{
+      file: rules,
+      from: 'Guarded(name, token, { op: "swap", from: [], to: [], ',
+      to: '({ op: "swap", from: [], to: [[name, token]], '
+    }],
+    spec: [{
+      file: spec,
+      from: 'Guarded(name, token, [op |-> "swap", from |-> <<>>, to |-> <<>>, ',
+      to: '([op |-> "swap", from |-> <<>>, to |-> <<<<name, token>>>>, '
+    }],
+    expected: [{ model: deleted, name: "OnlyLockCreates" }]
   }
 ]

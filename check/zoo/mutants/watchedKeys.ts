@@ -68,5 +68,13 @@ export const watchedKeysMutants: ReadonlyArray<Mutant> = [
     ['from |-> << <<key, Nil>>, <<key, "">> >>', "from |-> <<>>"],
     "exec-writes",
     "ExecOnlyIfUnchanged"
+  ),
+  pair(
+    "WK8",
+    "the acquisition of a lock does not count as a write",
+    ['    case "add":\n    case "lock":\n', '    case "lock":\n      return []\n    case "add":\n'],
+    ["IF reply.response = Nil THEN {}", 'IF reply.response = Nil \\/ operation.op = "lock" THEN {}'],
+    "exec-lock",
+    "ExecOnlyIfUnchanged"
   )
 ]
