@@ -84,13 +84,17 @@ ExpireAction(c) ==
   /\ Change(logged(state, commandOf(0, 1, [op |-> "get", key |-> "lock"]), 2).state)
 
 \* Another client opens a session, and sends one operation.
-Other(operation) == Spend("others") /\ Change(logged(opened.state, commandOf(opened.reply.session, 1, operation), 0).state)
+Remove(operation) ==
+  /\ state.kv.data["lock"] # Nil /\ Spend("others")
+  /\ Change(logged(opened.state, commandOf(opened.reply.session, 1, operation), 0).state)
 
-DeleteAction(c) == state.kv.data["lock"] # Nil /\ Other([op |-> "delete", key |-> "lock"])
-FlushAction(c) == state.kv.data["lock"] # Nil /\ Other([op |-> "clear"])
+DeleteAction(c) == Remove([op |-> "delete", key |-> "lock"])
+FlushAction(c) == Remove([op |-> "clear"])
 
-\* A stored log of an earlier version may have this entry. The session keeps the reply.
-ReadEpochAction(c) == asked = Nil /\ Other([op |-> "get", key |-> "epoch_"])
+\* A stored log of an earlier version may have this command. Its session keeps the reply.
+ReadEpochAction(c) ==
+  /\ asked = Nil /\ Spend("others")
+  /\ Change([opened.state EXCEPT !.kv = Store!Execute(@, commandOf(opened.reply.session, 1, [op |-> "get", key |-> "epoch_"])).kv])
 
 BackupAction(c) ==
   /\ Spend("backups")

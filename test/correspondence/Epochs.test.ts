@@ -10,17 +10,11 @@ const namesOf = (definitions: ReadonlyArray<{ readonly name: string }>): Readonl
 
 test("each rule of the specification is a served function, and the model has all actions and properties", () => {
   const [model, claims] = read("spec/Epochs.tla").split("(* What must hold.").map((part) => namesOf(operators(part)))
-  const ofTokens = read("spec/LockRules.tla").split("(* Tokens in an epoch")[1]!
-  const rules = namesOf([read("spec/EpochRules.tla"), read("spec/ShardEpochs.tla"), ofTokens].flatMap(operators))
+  const rules = namesOf([read("spec/EpochRules.tla"), read("spec/ShardEpochs.tla")].flatMap(operators))
   const files = ["src/kv/Epochs.ts", "src/shards/Epochs.ts", "src/shards/Machine.ts"]
   const served = namesOf(files.flatMap((file) => functions(read(file))))
-  // `keepingEpoch` has a type parameter with a bound, and the others are values.
-  expect(rules.filter((name) => !served.includes(name))).toEqual([
-    "numbersPerMs",
-    "keepingEpoch",
-    "tokenRange",
-    "tokenBase"
-  ])
+  // `keepingEpoch` has a type parameter with a bound, and the other is a value.
+  expect(rules.filter((name) => !served.includes(name))).toEqual(["numbersPerMs", "keepingEpoch"])
   expect(model!.filter((name) => name.endsWith("Action"))).toEqual(namesOf([...clientActions, restoreAction(1)]))
-  expect(claims).toEqual(namesOf(properties(false)))
+  expect(claims).toEqual(namesOf(properties))
 })

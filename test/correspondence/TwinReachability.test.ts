@@ -17,6 +17,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   "entries/client.ts#*": [
     "src/kv/Locks.ts#Renew",
     "src/kv/Locks.ts#Guarded",
+    "src/kv/Locks.ts#Release",
     "src/shards/shardOf.ts#bytesOf",
     "src/shards/shardOf.ts#shardOf"
   ],

@@ -9,6 +9,7 @@ import { tokenFor } from "../../../src/kv/Locks.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import { valueOf } from "../../../src/kv/Map.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
+import { Execute } from "../../../src/kv/Sessions.ts"
 import type { Command, Reply, Request } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { Machine } from "../../../src/raft/Machine.ts"
@@ -139,16 +140,17 @@ const ExpireAction: Outcome = (w, isSharded) =>
     ? undefined
     : { ...w, state: logged(isSharded, w.state, commandOf(0, 1, { op: "get", key: name }), 2)[0] }
 
-const Other = (w: EpochsWorld, isSharded: boolean, operation: Operation): EpochsWorld => {
+const Remove = (operation: Operation): Outcome => (w, isSharded) => {
+  if (lockIn(w.state) === null) return undefined
   const [state, { session }] = logged(isSharded, w.state, open)
   return { ...w, state: logged(isSharded, state, commandOf(session, 1, operation))[0] }
 }
 
-const Remove = (operation: Operation): Outcome => (w, isSharded) =>
-  lockIn(w.state) === null ? undefined : Other(w, isSharded, operation)
-
-const ReadEpochAction: Outcome = (w, isSharded) =>
-  w.asked === null ? Other(w, isSharded, { op: "get", key: "\0epoch" }) : undefined
+const ReadEpochAction: Outcome = (w, isSharded) => {
+  if (w.asked !== null) return undefined
+  const [state, { session }] = logged(isSharded, w.state, open)
+  return { ...w, state: { ...state, kv: Execute(state.kv, commandOf(session, 1, { op: "get", key: "\0epoch" })).kv } }
+}
 
 const BackupAction: Outcome = (w) => ({ ...w, backups: [...w.backups, w.state] })
 

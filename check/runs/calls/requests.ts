@@ -41,10 +41,12 @@ export const operationFor = (draw: Draw, kv: KV): Operation => {
     { op: "get", key: draw.of(allKeys) },
     { op: "put", key, value },
     { op: "append", key, value: "y" },
-    { op: "add", key, value },
+    // A token is too large for the specification's `add`.
+    { op: "add", key, value: stored?.length === 15 ? "x" : value },
     { op: "cas", key, from: draw.of([stored, null, "x"]), to: value },
     { op: "cas", key, from: stored ?? value, to: null },
     { op: "delete", key },
+    { op: "lock", key, lease: draw.of([1, 3, 86_400_000]) },
     { op: "remove", keys: [key, ...draw.list(3, () => anyKey(draw))] }
   ])
 }

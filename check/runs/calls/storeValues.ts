@@ -29,7 +29,9 @@ export const storeConstants: Scope["constants"] = {
   LockOf: () => lockOf,
   // The operator `numberIn` searches this set. An execution is too short to count past it.
   Numbers: () => range(-99, 99),
-  hasEpochPrefix: (key) => key === epochKey
+  hasEpochPrefix: (key) => key === epochKey,
+  // The operator spells out small numbers only, and an epoch has 15 digits. locks.ts compares the operator itself.
+  tokenFor: (number) => `${400_000_000_000_000 + Number(number)}`
 }
 
 export const tableValue = <K extends string | number, V>(

@@ -35,6 +35,17 @@ test("an operation is a write only if it may store a value", () => {
   expect([...storing, ...others].filter(writes)).toEqual(storing)
 })
 
+test("a lock is a write with a TTL, and a swap that only repeats a checked value may use the reserve", () => {
+  expect(demandOf(kv, commandOf({ op: "lock", key: "k", lease: 5 }))).toMatchObject({
+    kind: "write",
+    heap: heapOf(2, 1)
+  })
+  const renewal = { op: "swap", from: [["k", "7"]], to: [["k", "7"]], lives: [["k", 5]] } as const
+  const variants = [[["k", "7"]], [["k", "8"]], [["l", "7"]], [["k", "7"], ["l", "x"]]]
+  expect(variants.map((to) => demandOf(kv, commandOf({ ...renewal, to })).kind))
+    .toEqual(["reserve", "write", "write", "write"])
+})
+
 test("a write demands heap for its entry and bytes, and an append reports the value's new length", () => {
   const heap = heapPerEntry + 4 * heapPerByte
   expect(demandOf(kv, commandOf(setKey))).toEqual({ kind: "write", heap, isUnreadable: false })
@@ -60,6 +71,7 @@ test("a request is unreadable if it has a number that no log entry can hold", ()
   for (const [n, isUnreadable] of [[5, false], [2 ** 53, true], [-1, true]] as const) {
     const requests = [
       { type: "open", timeout: n },
+      commandOf({ op: "lock", key: "k", lease: n }),
       commandOf({ ...swap, lives: [["k", n]] }),
       commandOf({ ...swap, until: [["l", null], ["k", n]] })
     ]

@@ -20,7 +20,7 @@ import { log, stamped, stateAfter, text } from "./arbitraries.ts"
 import { BeginEpoch } from "../../../src/kv/Epochs.ts"
 import { Reader } from "../../../src/kv/Netstrings.ts"
 import { completed } from "../../../src/raft/Machine.ts"
-import { withTtls } from "./states.ts"
+import { commandOf, withTtls } from "./states.ts"
 
 describe("requests in the log", () => {
   it("decode gives what encode was given", async () => {
@@ -28,6 +28,14 @@ describe("requests in the log", () => {
       // fast-check's records have no prototype.
       expect(JSON.parse(JSON.stringify(decode(encode(entry))))).toEqual(JSON.parse(JSON.stringify(entry)))
     }))
+  })
+
+  it("a lock's entry has its key and its lease, and never a token", () => {
+    const operation = { op: "lock", key: "my job", lease: 500 } as const
+    const forged = encode({ time: 1, request: commandOf({ ...operation, token: "7" }) })
+    expect(forged).toBe("1 lock 1 1 1 6:my job 500 ")
+    expect(decode(forged)).toEqual({ time: 1, request: commandOf(operation) })
+    for (const rest of ["", "-1 ", "null ", "500 1:7 "]) expect(decode(`1 lock 1 1 1 1:k ${rest}`), rest).toBeUndefined()
   })
 
   it("any other text is no request", () => {

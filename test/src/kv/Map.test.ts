@@ -132,3 +132,16 @@ it("KV.Until: a swap may want keys to end as somebody has seen it", () => {
   }
   for (const until of [[["k", null]], [["k", 4]], [["k", 5], ["l", 5]]] as const) expect(done(until)).toEqual({ data, ends, response: false })
 })
+
+const lock = { op: "lock", key: "k", lease: 5 } as const
+
+it("Lock.Free: only an absent key gets the token, and a lock without a token is refused", () => {
+  expect(run(lock, { ...lock, token: "7" }, { ...lock, token: "8" })).toEqual({ responses: [null, "7", null], data: [["k", "7"]] })
+})
+
+it("Lock.Ends: a lock's key gets its TTL with its token, and a refused lock changes no TTL", () => {
+  const held = executeAt(3, Table.empty, Table.empty, { ...lock, token: "7" })
+  const refused = executeAt(4, held.ends, held.data, { ...lock, token: "8" })
+  expect([held, refused].map(({ ends }) => Table.entries(ends))).toEqual([[["k", 8]], [["k", 8]]])
+  expect(executeAt(4, Table.empty, held.data, { ...lock, token: "8" }).ends.size).toBe(0)
+})

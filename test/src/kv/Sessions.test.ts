@@ -183,9 +183,9 @@ describe("random logs", () => {
         else {
           if (!s.done.has(seq)) {
             const isWanted = untilOf(operation).every(([key, end]) => (ends.get(key) ?? null) === end)
-            const done = isWanted ? execute(data, operation) : { data, response: false }
+            const done = isWanted ? execute(data, { ...operation, token: `${4e14 + n + 1}` }) : { data, response: false }
             const isNew = operation.op === "swap" ? operation.to.map(([key]) => key) : operation.op === "put" || operation.op === "cas" ? [operation.key] : []
-            if (done.response !== false) {
+            if (done.response !== false && (operation.op !== "lock" || done.response !== null)) {
               const lives = new Map(livesOf(operation))
               for (const key of isNew) if (!lives.has(key)) ends.delete(key)
               for (const [key, life] of lives) if (life !== null) ends.set(key, time + life)

@@ -12,6 +12,7 @@ const operationOn = (key: fc.Arbitrary<string>, value: fc.Arbitrary<string>): fc
     fc.record({ op: fc.constantFrom("get" as const, "delete" as const), key }),
     fc.record({ op: fc.constantFrom("put" as const, "append" as const), key, value }),
     fc.record({ op: fc.constant("add" as const), key, value: fc.oneof(value, fc.constantFrom("1", "-9223372036854775808")) }),
+    fc.record({ op: fc.constant("lock" as const), key, lease: fc.nat({ max: 30 }) }),
     fc.record({ op: fc.constant("cas" as const), key, from: fc.option(value), to: value }),
     fc.record({ op: fc.constant("cas" as const), key, from: value, to: fc.constant(null) }),
     fc.record({ op: fc.constant("swap" as const), from: saidOf(key, value), to: saidOf(key, value) }),

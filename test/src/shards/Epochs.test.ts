@@ -48,3 +48,17 @@ test("a restore with a clock that is behind does not lower the session ids", () 
   const shards = Table.tableOf([[1, { ...InitShard, opened: 5000 }]])
   expect(Table.get(after({ ...machine.init, shards }, restoredEntry(1000)).shards, 1)!.opened).toBe(5000)
 })
+
+test("sessions and tokens share a shard's counter, which continues above the epoch", () => {
+  const join: GroupRequest = { type: "reconfigure", config: { num: 1, groups: [1], holder: [1, 1, 1] } }
+  const open = { type: "open", timeout: 1 } as const
+  const lock = (seq: number, key: string) =>
+    ({ type: "command", session: 1001, seq, first: seq, operation: { op: "lock", key, lease: 9 } }) as const
+  const { shards } = [open, lock(1, "a"), lock(2, "b"), open].reduce(
+    (state, request) => after(state, { type: "serve", shard: 2, request }),
+    after(after(machine.init, restoredEntry(1000)), join)
+  )
+  const { data, sessions } = Table.get(shards, 2)!.kv
+  expect(Table.entries(data)).toEqual([["a", "400000000001002"], ["b", "400000000001003"]])
+  expect(Table.keys(sessions)).toEqual([1001, 1004])
+})

@@ -111,8 +111,7 @@ describe.skipIf(!hasJava)("With Java", () => {
       ["kv-retry", { Server: `{"s2"}` }, "Contact must be an element of Server"],
       ["kv-retry", { Client: `{"c1", "c2"}` }, "Each client needs its operations"],
       ["kv-failover", { Timeout: "1" }, "Timeout is fixed"],
-      ["shards-move", { Group: "{1}" }, "Group is fixed"],
-      ["locks-asked", { Client: `{"c1"}` }, "Client is fixed"]
+      ["shards-move", { Group: "{1}" }, "Group is fixed"]
     ] as const
   )("%s with %j stops", async ([name, constants, message]) => {
     const { output } = await runEdited(model(name), constants)

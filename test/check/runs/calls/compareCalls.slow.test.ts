@@ -29,7 +29,13 @@ test.each([
   ],
   ["spec/Alone.tla", "{}, TRUE)", "{}, FALSE)", /^GoOnAlone .* result\.resetElectionTimer is TRUE/],
   ["spec/Sessions.tla", "Max({kv.time, reading})", "reading", /^apply .* result\.kv\.time is \d{13}/],
-  ["spec/LockRules.tla", "tokenRange \\div 10000", "tokenRange \\div 10001", /^isForeign .* result is/],
+  ["spec/LockRules.tla", "number < 100 THEN", "number <= 100 THEN", /^(tokenFor|Numbered) .* result\S* is/],
+  [
+    "spec/Sessions.tla",
+    "entry, sessionIdAt(kv, index)",
+    "entry, index",
+    /^apply .* "4000000000000\d\d" in the specification/
+  ],
   ["spec/Group.tla", "after.data # before.data", "FALSE", /^Serve .*\.ledger\.versions/]
 ])("a mistake in %s at %s is named, and its seed repeats it", async (file, from, to, message) => {
   const check = async () =>
@@ -82,9 +88,9 @@ test.each([
 })
 
 test("a twin that no call reaches fails the check", async () => {
-  const read = edited("spec/LockRules.tla", "tokenRange ==", "isToken(greatest) == TRUE\ntokenRange ==")
+  const read = edited("spec/EpochRules.tla", "numbersPerMs ==", "restoredEntry(epoch) == TRUE\nnumbersPerMs ==")
   expect(callsOutcome(await compareCalls({ seed: 3, runs: 2, read }), options))
-    .toMatchObject({ status: "failed", detail: "LockRules!isToken was never compared" })
+    .toMatchObject({ status: "failed", detail: "EpochRules!restoredEntry was never compared" })
 })
 
 test("an exception without an uncompared twin fails the check", async () => {
