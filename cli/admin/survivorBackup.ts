@@ -69,7 +69,7 @@ const candidateOf = (group: GroupName, source: string, file: string, about: Back
   isConfirmed: about.unconfirmed !== true,
   index: about.index,
   term: about.term,
-  // A backup of an earlier version has only the server's own term.
+  // A backup that a quorum has confirmed has only the server's own term.
   lastTerm: about.lastTerm ?? about.term,
   pieces: storedPieces(file),
   ...about.machine === undefined ? {} : { ofMachine: Struct.pick(about, ["epoch", "machine"]) }

@@ -176,7 +176,7 @@ describe("an unsharded cluster", () => {
     ["a longer log of the same term", { lastTerm: 2, term: 2, index: 4 }, "s2"],
     ["a shorter log of the same term", { lastTerm: 2, term: 9, index: 2 }, "short"],
     ["only a later current term", { lastTerm: 1, term: 9, index: 9 }, "short"],
-    ["an earlier version, which reports only its current term", { term: 3, index: 2 }, "s2"]
+    ["a confirmed state, which has only its current term", { term: 3, index: 2 }, "s2"]
   ])("a survivor with %s is compared with a directory", async (_, log, best) => {
     const { backUp, start, stopped } = scene()
     await stopped("short", logs["short"]!)
