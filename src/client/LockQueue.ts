@@ -19,6 +19,9 @@ const queueTtlMs = 2000
 /** A queue lists only the earliest waiters, because each poll reads all of it. */
 const maxListed = 32
 
+/** After so many failed attempts to join, the earliest waiter overwrites the queue. */
+const maxFailedJoins = 3
+
 const minPollIntervalMs = 5
 export const maxPollIntervalMs = 250
 
@@ -26,8 +29,8 @@ export const maxPollIntervalMs = 250
 const backoff = 1.25
 
 export interface Waiter {
-  /** Reads the queue. The result says whether no earlier waiter is listed. */
-  readonly isFirst: Effect.Effect<boolean, ClerkError>
+  /** Reads the queue. The result says whether no earlier waiter is listed. An unreadable queue blocks nobody. */
+  readonly isFirst: Effect.Effect<boolean>
   /** Joins the queue that `isFirst` has read, or keeps it alive. The result is the time until the next poll, in ms. */
   readonly stay: Effect.Effect<number>
   /** Leaves the queue. If that fails, the queue expires once this waiter is the first. */
@@ -38,13 +41,12 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
   const clock = yield* Clock.Clock
   const key = queueKey(name)
   // Claims sort by the time of arrival.
-  const claim = `${`${Math.floor(yield* Clock.currentTimeMillis)}`.padStart(13, "0")}-${yield* Random.nextIntBetween(
-    0,
-    1e9
-  )}`
+  const arrival = `${Math.floor(yield* Clock.currentTimeMillis)}`.padStart(13, "0")
+  const claim = `${arrival}-${yield* Random.nextIntBetween(0, 1e9)}`
   /** The claims, as this waiter has last read or written them. */
   let queue: ReadonlyArray<string> = []
   let mayBeListed = false
+  let failedWrites = 0
   let first: string | undefined
   /** The time at which this waiter has last seen a new first waiter, or renewed the TTL. */
   let renewedAt = 0
@@ -52,12 +54,12 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
 
   const read = Effect.map(clerk.get(key), (text) => queue = text?.split(" ") ?? [])
 
-  /** Replaces the queue, unless another waiter has changed it. The result says whether it was replaced. */
-  const write = (next: ReadonlyArray<string>): Effect.Effect<boolean, ClerkError> => {
+  /** Replaces the queue, if it is unchanged or the write is forced. The result says whether it was replaced. */
+  const write = (next: ReadonlyArray<string>, isForced = false): Effect.Effect<boolean, ClerkError> => {
     const renews = queue[0] === claim || next[0] === claim
     const swap: Swap = {
       op: "swap",
-      from: [[key, queue.join(" ") || null]],
+      from: isForced ? [] : [[key, queue.join(" ") || null]],
       to: [[key, next.join(" ") || null]],
       ...next.length > 0 && { lives: [[key, renews ? queueTtlMs : null]] }
     }
@@ -76,8 +78,12 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
     const began = now(clock)
     if (mustJoin || (place === 0 && began - renewedAt > queueTtlMs / 2)) {
       mayBeListed = true
-      // A waiter whose write is refused, as in a full store, still polls.
-      if (yield* Effect.orElseSucceed(write(wanted), () => false)) renewedAt = began
+      // The queue may change during each round trip of a distant waiter. The others then have to join again.
+      const isForced = mustJoin && place === 0 && failedWrites >= maxFailedJoins
+      // `leave` must know the outcome. A waiter whose write is refused, as in a full store, still polls.
+      const writing = Effect.uninterruptible(write(isForced ? [claim] : wanted, isForced))
+      if (yield* Effect.orElseSucceed(writing, () => false)) [renewedAt, failedWrites] = [began, 0]
+      else failedWrites++
     }
     return Math.min((place + 1) * intervalMs, maxPollIntervalMs) * (1 + (yield* Random.next)) / 2
   })
@@ -89,7 +95,7 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
   })
 
   return {
-    isFirst: Effect.map(read, ([earliest = claim]) => claim <= earliest),
+    isFirst: Effect.match(read, { onFailure: () => true, onSuccess: ([earliest = claim]) => claim <= earliest }),
     stay,
     leave: Effect.suspend(() =>
       mayBeListed ? withdraw.pipe(Effect.interruptible, Effect.timeout(queueTtlMs), Effect.ignore) : Effect.void

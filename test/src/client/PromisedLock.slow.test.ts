@@ -21,11 +21,11 @@ afterEach(async () => {
 
 const token = () => valueOf(cluster.kv.data, "job")
 
-/** Calls `action` when the first swap has reached a server, before the server applies it. */
+/** Calls `action` when the first `lock` has reached a server, before the server applies it. */
 const atAcquiringWrite = <A>(action: () => A) =>
   new Promise<A>((resolve) => {
     const spy = vi.spyOn(cluster.asked, "push").mockImplementation(([, request]) => {
-      if (request.type !== "command" || request.operation.op !== "swap") return 0
+      if (request.type !== "command" || request.operation.op !== "lock") return 0
       spy.mockRestore()
       resolve(action())
       return 0
@@ -49,16 +49,13 @@ test.for<[string, (lock: Lock) => Promise<unknown>]>([
   expect(token()).toBeNull()
 })
 
-test.for([false, true])(
-  "close releases a lock whose acquiring write is in flight (ephemeral: %s)",
-  async (ephemeral) => {
-    const closed = atAcquiringWrite(client.close)
-    const error = client.lock("job", { lease, ephemeral }).catch((error) => error)
-    await closed
-    expect(token()).toBeNull()
-    expect(await error).toBeInstanceOf(OutcomeUnknown)
-  }
-)
+test("close releases a lock whose acquiring write is in flight", async () => {
+  const closed = atAcquiringWrite(client.close)
+  const error = client.lock("job", { lease }).catch((error) => error)
+  await closed
+  expect(token()).toBeNull()
+  expect(await error).toBeInstanceOf(OutcomeUnknown)
+})
 
 test("an abort during the acquiring write waits for its reply and for the release", async () => {
   const controller = new AbortController()
