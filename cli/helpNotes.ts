@@ -205,6 +205,7 @@ The runs of level system take these fault profiles in turn:
               servers, with or without shards. All servers restart, and later the edit is undone
   stray       A server begins a log alone, and is added to a cluster with or without shards. The
               operator then empties its directory, and replaces it
+  locks       Clients wait for one lock, with or without shards. Some give up, and some die
 
 Each run of level system ends with one of these final faults, in turn:
   uploadSlowly    Slow uploads fill a server's memory budget

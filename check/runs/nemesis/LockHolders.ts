@@ -1,7 +1,7 @@
 /**
  * Clients that write under the client library's locks (docs/learn/10-locks.md). Some clients pause beyond the lock's TTL without
- * noticing, like a stopped process. Other clients reuse an earlier fencing token without checking that it is still the
- * greatest. Such writes must be rejected if another client has held the lock since.
+ * noticing, like a stopped process. Other clients reuse the fencing token of a lock that they have released. Such
+ * writes must be rejected.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
@@ -29,7 +29,7 @@ const morePatience = 3
 const hasty = 30
 const lessPatience = 1 / 3
 
-/** What a client had under a lock. It still is so, unless somebody else has taken the lock since. */
+/** What a client had under a lock. It is current as long as the lock has that token. */
 interface Had {
   readonly held: Lock
   readonly key: string
@@ -51,7 +51,7 @@ interface Holder {
 const none: Ended = { type: "none" }
 
 export class LockHolders {
-  /** So many writes were refused, because another client had taken the lock. */
+  /** So many writes were refused, because the lock was no longer held. */
   refused = 0
   readonly #random: Random
   readonly #tokens: boolean
@@ -147,6 +147,9 @@ const newHolder = (clerk: Clerk): Holder => {
     }))
   const swap: Clerk["swap"] = (from, to) =>
     Effect.map(execute({ op: "swap", from: [...from], to: [...to] }), (done) => done === true)
-  const holder: Holder = { clerk: { ...clerk, execute, get, swap }, goesOn, had: new Map(), patience: 0 }
+  // A holder has one write in flight, so it needs no limit.
+  const limitTransactions: Clerk["limitTransactions"] = () => execute
+  const stoppable = { ...clerk, execute, get, limitTransactions, swap }
+  const holder: Holder = { clerk: stoppable, goesOn, had: new Map(), patience: 0 }
   return holder
 }

@@ -132,7 +132,7 @@ describe("lock", () => {
   })
 
   test("writes without a fencing token overwrite those of newer holders, and the check detects it", () => {
-    const { complaints, judged, linearizable } = holdersWith(false, 20)
+    const { complaints, judged, linearizable } = holdersWith(false, 10)
     expect([judged.verdict, linearizable]).toEqual(["illegal", "illegal"])
     expect(complaints[0]).toMatch(
       /^line \d+ of the transactions: lock\d\.\d+ was written with token \d+ after token \d+$/

@@ -5,13 +5,13 @@ import * as Fiber from "effect/Fiber"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
-import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { Chance } from "../rules/Chance.ts"
 import type { History, Outcome } from "./History.ts"
 import { LibraryClient } from "./LibraryClient.ts"
+import { lockUsers } from "./LockUsers.ts"
 import type { Words } from "./Model.ts"
 import { checkPipelineOrder } from "./PipelineOrder.ts"
 import { RedisClient } from "./RedisClient.ts"
@@ -24,11 +24,6 @@ import type { Task, Workload } from "./Workload.ts"
 const vanishWithinMs = 30
 const thinkMs = 25
 const reconnectMs = 40
-const lockName = "lock"
-/** One lock is always ephemeral. The other is acquired in both ways. */
-export const [ephemeralLock, mixedLock] = ["lock e", "lock m"]
-export const lockKeys: ReadonlyArray<string> = [lockName, ephemeralLock, mixedLock]
-  .flatMap((name) => [name, tokenKey(name), ownerKey(name), `${name} data`])
 const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
 
 export class Clients {
@@ -99,35 +94,12 @@ export class Clients {
     const redis = this.withRedis((client) => this.#redisWork(client, end, vanishPercent))
     const library = this.withLibrary((client, kill) => this.#libraryWork(client, kill, end, vanishPercent))
     const chance = this.#chance
-    const redisLocks = this.withRedis((client) =>
-      this.#repeat(
-        () => this.#world.now < end && !client.isBroken,
-        () => Effect.andThen(client.lock(lockName, chance.pick([30, 100, 400])), Effect.sleep(chance.between(50, 300)))
-      )
-    )
-    const libraryLocks = this.withLibrary((client) =>
-      this.#repeat(
-        () => this.#world.now < end,
-        () => Effect.andThen(client.lock(lockName, 300, chance.between(0, 80)), Effect.sleep(chance.between(50, 400)))
-      )
-    )
-    const ephemeralLocks = Effect.suspend(() => {
-      const name = chance.pick([ephemeralLock, mixedLock])
-      const isEphemeral = (): boolean => name === ephemeralLock || chance.percent(75)
-      return Effect.all([
-        Effect.delay(this.withRedis((client) => client.lock(name, 30, isEphemeral())), chance.between(0, 150)),
-        this.withLibrary((client) => client.lock(name, 300, chance.between(0, 80), isEphemeral())),
-        chance.percent(30)
-          ? this.withRedis((client) => client.deleteToken(chance.pick([lockName, mixedLock])))
-          : Effect.void,
-        Effect.sleep(Math.min(end - this.#world.now, chance.between(400, 1000)))
-      ], { concurrency: "unbounded", discard: true })
-    })
+    const locks = lockUsers(this, this.#world, chance, end)
     const pipelines = Effect.suspend(() =>
       Effect.andThen(this.pipeline(), Effect.sleep(Math.min(end - this.#world.now, chance.between(100, 500))))
     )
     return Effect.forEach(
-      [redis, redis, redis, library, redisLocks, libraryLocks, ephemeralLocks, pipelines],
+      [redis, redis, redis, library, ...locks, pipelines],
       (life) => this.#repeat(() => this.#world.now < end, () => life),
       { concurrency: "unbounded", discard: true }
     )

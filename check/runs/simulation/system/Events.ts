@@ -7,6 +7,7 @@ import { readFromAfar } from "./DistantServer.ts"
 import { editVoters } from "./EditedFile.ts"
 import { hangFile } from "./HungFile.ts"
 import { probeLimits } from "./LimitProbes.ts"
+import { queueForLock } from "./LockWaiters.ts"
 import { loseLogEnd } from "./LostLogEnd.ts"
 import { drain, evacuate, grow, leaveOrJoin, recreate, reconfigure, reload, retire } from "./Operator.ts"
 import { outage } from "./Outage.ts"
@@ -152,6 +153,8 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
     case "stray":
       yield* addStray(stage)
       return wasFault()
+    case "queueForLock":
+      return yield* queueForLock(stage)
     case "uploadSlowly":
       return yield* uploadSlowly(stage)
     case "loseLogEnd":
@@ -179,7 +182,17 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
 
 /** The events during which a healthy server must serve. */
 const harmless: ReadonlySet<Event["type"]> = new Set(
-  ["work", "workAlone", "setTtls", "readTtls", "raceQuota", "flood", "uploadSlowly", "rollingRestart"] as const
+  [
+    "work",
+    "workAlone",
+    "setTtls",
+    "readTtls",
+    "raceQuota",
+    "queueForLock",
+    "flood",
+    "uploadSlowly",
+    "rollingRestart"
+  ] as const
 )
 
 const carryOutOne = (stage: Stage, event: Event): Effect.Effect<void> =>

@@ -5,14 +5,14 @@
  * reads every key again. Finally the client deletes every key.
  */
 import * as Effect from "effect/Effect"
-import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
 import * as Table from "../../../../src/kv/Table.ts"
-import { ephemeralLock, lockKeys } from "./Clients.ts"
 import type { Outcome } from "./History.ts"
+import { lockNames } from "./LockUsers.ts"
 import { heldKeys } from "./Monitor.ts"
 import { settle } from "./Operator.ts"
 import type { RedisClient } from "./RedisClient.ts"
 import type { Stage } from "./Stage.ts"
+import { queuePrefix } from "./ViewCheck.ts"
 import type { Task } from "./Workload.ts"
 
 export const recoveryLimitMs = 10_000
@@ -71,11 +71,12 @@ const awaitNoneHeld = Effect.fnUntraced(function*({ world }: Stage) {
   if (held().length > 0) world.violate("NoIntentStays", `transactions still hold ${held().join(", ")}`)
 })
 
-const checkEphemeralLock = ({ world }: Stage): void => {
+const lockKeys = lockNames.flatMap((name) => [name, queuePrefix + name])
+
+const checkNothingIsLeft = ({ world }: Stage): void => {
   for (const { content: { kv: { data, ends = Table.empty } } } of world.served.values()) {
-    const left = [ephemeralLock, tokenKey(ephemeralLock), ownerKey(ephemeralLock)]
-      .find((key) => Table.get(data, key) !== undefined && Table.get(ends, key) === undefined)
-    if (left !== undefined) world.violate("NothingIsLeft", `${left} never expires`)
+    const left = lockKeys.find((key) => Table.get(data, key) !== undefined && Table.get(ends, key) === undefined)
+    if (left !== undefined) world.violate("NothingIsLeft", `${JSON.stringify(left)} never expires`)
   }
 }
 
@@ -85,12 +86,13 @@ export const readEverything = Effect.fnUntraced(function*(stage: Stage) {
   // Leaders must finish intents unasked.
   yield* awaitNoneHeld(stage)
   yield* forAllFamilies(stage, (keys) => ({ commands: [["MGET", ...keys]] }))
-  yield* insist(stage, "a read of the lock", (client) => client.send([["MGET", ...lockKeys]]))
+  const fenced = lockNames.map((name) => `${name} data`)
+  yield* insist(stage, "a read of the locks", (client) => client.send([["MGET", ...lockKeys, ...fenced]]))
   for (const keys of stage.clients.probedKeys)
     yield* insist(stage, "a read of probed keys", (client) => client.send([["MGET", ...keys]]))
   yield* compareSize(stage)
   yield* awaitNoneHeld(stage)
-  checkEphemeralLock(stage)
+  checkNothingIsLeft(stage)
 })
 
 /** Every key can be deleted, also at the quota. */

@@ -15,17 +15,24 @@ export type Outcome =
 
 export const unknown: Outcome = { type: "unknown" }
 
+/** Clients delete the key of this lock, as a flush does. */
+export const deletedLock = "lock d"
+
 /** A lock that a client was granted. Times are real, in milliseconds. */
 export interface Grant {
   readonly name: string
   readonly token: number
   readonly askedAt: number
   readonly grantedAt: number
+  /** 0 for a lock whose key may be deleted at any time. */
   readonly ttlMs: number
   /** When the holder began to release the lock. */
   releasedAt: number
-  /** When the holder began a fenced write that succeeded. */
+  /** When the holder began its latest fenced write, and its latest renewal, that succeeded. */
   wroteAt?: number
+  renewedAt?: number
+  /** When the latest of those ended. */
+  usedUntil?: number
 }
 
 /** Keys that are used together have the same number, and are checked together. */
@@ -57,6 +64,20 @@ export class History {
           world.happens("requestsAcrossRestore")
         }))
     })
+  }
+
+  /** Records a lock that has just been granted. */
+  grant(name: string, token: number, askedAt: number, ttlMs: number): Grant {
+    const grantedAt = this.#world.now
+    const grant = { name, token, askedAt, grantedAt, ttlMs: name === deletedLock ? 0 : ttlMs, releasedAt: Infinity }
+    this.grants.push(grant)
+    return grant
+  }
+
+  /** Records a fenced write or a renewal that began at `from`, and has just succeeded. */
+  use(grant: Grant, what: "wroteAt" | "renewedAt", from: number): void {
+    grant[what] = Math.max(from, grant[what] ?? 0)
+    grant.usedUntil = this.#world.now
   }
 
   /** A request that was called at `from` and has ended at `to`. */

@@ -40,7 +40,16 @@ const call = (clerk: Clerk, [name, ...words]: Words): Effect.Effect<Json, ClerkE
   }
 }
 
+export interface Holding {
+  readonly grant: Grant
+  readonly lost: Effect.Effect<void>
+  /** Tries a fenced write to a key that the model does not judge. */
+  readonly write: (key?: string) => Effect.Effect<void>
+}
+
 export class LibraryClient {
+  /** Whether the client has written to the queue of a lock that it has not acquired since. */
+  isWaiting = false
   readonly #world: SystemWorld
   readonly #history: History
   readonly #number: number
@@ -103,20 +112,33 @@ export class LibraryClient {
     })
   }
 
-  /** Takes a lock, waits, writes under it, and releases it. */
-  lock(name: string, ttlMs: number, holdMs: number, ephemeral = false): Effect.Effect<void> {
-    return Effect.gen({ self: this }, function*() {
-      const world = this.#world
-      const askedAt = world.now
-      const { put, token } = yield* lock(this.#clerk, name, { lease: ttlMs, patience: 1, ephemeral })
-      const grant: Grant = { name, token, askedAt, grantedAt: world.now, ttlMs, releasedAt: Infinity }
-      this.#history.grants.push(grant)
-      yield* Effect.addFinalizer(() => Effect.sync(() => grant.releasedAt = world.now))
-      yield* Effect.sleep(holdMs)
-      const wroteAt = world.now
-      yield* put(`${name} data`, `${token}`)
-      grant.wroteAt = wroteAt
-      world.happens(ephemeral ? "fencedWrites.ephemeral" : "fencedWrites")
-    }).pipe(Effect.scoped, Effect.ignore)
-  }
+  /** Acquires a lock until the scope closes. The history gets the grant, its renewals and its writes. */
+  readonly lock = Effect.fnUntraced(
+    { self: this },
+    function*(name: string, lease: number, patience: number): Effect.fn.Return<Holding, ClerkError, Scope.Scope> {
+      const [clerk, history, world] = [this.#clerk, this.#history, this.#world]
+      let grant: Grant | undefined
+      const execute: Clerk["execute"] = Effect.fnUntraced({ self: this }, function*(operation, ownPatience) {
+        const from = world.now
+        const isOfLock = operation.op === "swap" && operation.from[0]![0] === name
+        if (isOfLock && operation.to.length > 0) grant!.releasedAt = from
+        const response = yield* clerk.execute(operation, ownPatience)
+        if (operation.op === "lock" && response !== null) grant = history.grant(name, Number(response), from, lease)
+        this.isWaiting = grant === undefined && (this.isWaiting || response === true)
+        if (isOfLock && operation.to.length === 0 && response === true) {
+          history.use(grant!, "renewedAt", from)
+          world.happens("renewals.library")
+        }
+        return response
+      })
+      const { lost, put } = yield* lock({ ...clerk, execute }, name, { lease, patience })
+      const write = Effect.fnUntraced(function*(key = `${name} data`) {
+        const from = world.now
+        yield* put(key, `${grant!.token}`)
+        history.use(grant!, "wroteAt", from)
+        world.happens("fencedWrites.library")
+      }, Effect.catch(({ _tag }) => Effect.sync(() => _tag === "LockLost" && world.happens("fencedWrites.refused"))))
+      return { grant: grant!, lost, write }
+    }
+  )
 }

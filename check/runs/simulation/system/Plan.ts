@@ -73,6 +73,8 @@ export type Event =
     | { readonly type: "edit"; readonly edits: ReadonlyArray<VotersEdit> }
     /** A spare machine begins a log alone, and is added to the cluster. Then it is emptied, and replaced. */
     | { readonly type: "stray" }
+    /** In a cluster without faults, clients wait for one lock. Some give up, and some die. */
+    | { readonly type: "queueForLock" }
     | { readonly type: Epilogue }
   )
 
@@ -430,6 +432,14 @@ const variations = {
     hasWatchers: false,
     maxRaftStateBytes: -1,
     events: [{ at: 0, type: "stray" }]
+  }),
+
+  /** Nothing else delays the waiters of a lock, so their order and their delays are judged. */
+  locks: (_, __, round) => ({
+    ...round % 2 === 0 ? {} : { shards: 0 },
+    hasWatchers: false,
+    hasTightBudget: false,
+    events: [{ at: 0, type: "queueForLock" }]
   })
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 

@@ -1,5 +1,7 @@
 /** Writes that keep a TTL, while another client fills and frees the quota: a refusal and its retry meet different states. */
 import * as Effect from "effect/Effect"
+import type { Grant } from "./History.ts"
+import { renewedLock } from "./LockUsers.ts"
 import type { Words } from "./Model.ts"
 import type { RedisClient } from "./RedisClient.ts"
 import type { Stage } from "./Stage.ts"
@@ -40,8 +42,18 @@ export const raceQuota = (
     yield* perform(["DEL", key])
   })
 
+  const renewLock = Effect.fnUntraced(function*(client: RedisClient) {
+    let grant: Grant | undefined
+    while (goesOn(client) && grant === undefined) grant = yield* client.lock(renewedLock, ttlMs)
+    while (goesOn(client) && grant !== undefined) {
+      const isFull = (yield* client.send([["SET", `${renewedLock} data`, "v"]])).type === "refused"
+      if ((yield* client.renew(grant, ttlMs)) && isFull) world.happens("renewals.atQuota")
+    }
+    if (grant !== undefined) yield* client.release(grant)
+  })
+
   const fillers = workload.probeKeys("filler", world.shards).map(fill)
-  return Effect.forEach([...fillers, keepTtls, keepTtls, keepTtls], (use) => clients.withRedis(use), {
+  return Effect.forEach([...fillers, keepTtls, keepTtls, keepTtls, renewLock], (use) => clients.withRedis(use), {
     concurrency: "unbounded",
     discard: true
   })

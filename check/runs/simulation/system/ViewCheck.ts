@@ -1,5 +1,4 @@
 /** Judges the views that watchers got against the states that the shards had. It uses none of the code of watches. */
-import { ownerKey } from "../../../../src/kv/Locks.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
@@ -38,8 +37,11 @@ interface Stretch {
   readonly causes: ReadonlyArray<string>
 }
 
-/** Of the names that begin with NUL, the clients of the simulation store only those of their locks' owners. */
-export const isInternal = (key: string): boolean => key.startsWith("\0") && !key.startsWith(ownerKey(""))
+/** The library keeps the queue of a lock's waiters under this prefix and the lock's name. */
+export const queuePrefix = "\0next"
+
+/** Of the names that begin with NUL, the clients of the simulation store only those of their locks' queues. */
+export const isInternal = (key: string): boolean => key.startsWith("\0") && !key.startsWith(queuePrefix)
 
 /** The keys under the prefix that a client may see. */
 export const visibleIn = ({ kv }: Content, prefix: string): Entries =>

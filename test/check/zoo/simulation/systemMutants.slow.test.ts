@@ -22,6 +22,7 @@ describe("A known bug", () => {
     "dead-home",
     "recreated-group",
     "endless-lease",
+    "queue-kept-alive",
     "unapplied-write",
     "stale-watcher",
     "torn-delete",

@@ -19,12 +19,13 @@ const intents = "src/shards/Intents.ts"
 const logTime = "src/kv/LogTime.ts"
 const firstStart = "src/shell/backup/firstStart.ts"
 const firstEpoch = "src/shell/startup/firstEpoch.ts"
-const epochs = "src/kv/Epochs.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
 const queue = "src/shell/shards/MigrationQueue.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
 const loop = "src/shell/replica/Loop.ts"
 const limits = "src/kv/Limits.ts"
+const lock = "src/client/Lock.ts"
+const lockQueue = "src/client/LockQueue.ts"
 const pipeline = "src/shell/resp/Pipeline.ts"
 const keyCommands = "src/shell/resp/KeyCommands.ts"
 const multi = "src/shell/resp/TransactionCommands.ts"
@@ -47,6 +48,13 @@ const edit = (file: string, from: string, to: string): Edit => ({ file, from, to
 
 const listedVoters = edit(logOrigin, "origin.length === 0 ? listed : origin", "listed")
 const acceptsAll = edit(logOrigin, "origin.length === 0 || theirs.length === 0 || isSame(origin, theirs)", "true")
+
+const ofLock = (
+  title: string,
+  profile: Profile,
+  properties: ReadonlyArray<string>,
+  ...edits: ReadonlyArray<Edit>
+): Mistake => ({ title, profile, properties, edits })
 
 const ofBudget = (title: string, property: string, ...edits: ReadonlyArray<Edit>): Mistake => ({
   title,
@@ -175,24 +183,71 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["AtRest"],
     edits: [edit("src/shell/startup/LocalRouting.ts", "others.untrack!(id)", "")]
   },
-  "lock-leftover": {
-    title: "LOCKSTEP.LOCK ignores EPHEMERAL",
-    profile: "contention",
-    properties: ["NothingIsLeft"],
-    edits: [edit("src/shell/resp/LockCommands.ts", "ephemeral: option !== undefined", "ephemeral: false")]
-  },
-  "lock-no-count": {
-    title: "LOCKSTEP.LOCK counts on from NAME:token, which a user can delete",
-    profile: "contention",
-    properties: ["NeverAgain"],
-    edits: [
-      edit(
-        "src/shell/resp/LockCommands.ts",
-        "tokenFor(drawnFrom(session), greatest)",
-        "tokenFor(drawnFrom(1), greatest)"
-      )
-    ]
-  },
+  "lock-short-lease": ofLock(
+    "LOCKSTEP.LOCK sets a tenth of the lease",
+    "contention",
+    ["NeverEarly"],
+    edit("src/shell/resp/LockCommands.ts", "key: key!, lease }", "key: key!, lease: Math.ceil(lease / 10) }")
+  ),
+  "lock-unfenced": ofLock(
+    "a holder's write does not carry the token",
+    "contention",
+    ["Fencing"],
+    edit(
+      lock,
+      `Guarded(name, token, { op: "swap", from: [...from], to: [...to] })`,
+      `{ op: "swap", from: [...from], to: [...to] }`
+    )
+  ),
+  "lock-no-limit": ofLock(
+    "a holder starts all its transactions at once, and its renewal waits behind them",
+    "locks",
+    ["HolderKeepsLock"],
+    edit(lock, "maxTransactionsInFlight = 8", "maxTransactionsInFlight = Infinity")
+  ),
+  "lock-quota": ofLock(
+    "a full store refuses the renewal of a lock by SET IFEQ",
+    "quota",
+    ["QuotaSparesRenewals"],
+    edit("src/kv/Demands.ts", "!repeats(o) && ", "")
+  ),
+  "queue-ignored": ofLock(
+    "a waiter takes a free lock although an earlier one is listed",
+    "locks",
+    ["WaitersInOrder"],
+    edit(lock, "held === null && isFirst ?", "held === null ?")
+  ),
+  "queue-unordered": ofLock(
+    "a claim lacks the time of arrival",
+    "locks",
+    ["WaitersInOrder"],
+    edit(lockQueue, "${arrival}-", "")
+  ),
+  "queue-expires": ofLock(
+    "the first waiter does not renew the queue's TTL",
+    "locks",
+    ["WaitersInOrder"],
+    edit(lockQueue, "place === 0 && began - renewedAt > queueTtlMs / 2", "false")
+  ),
+  "queue-no-ttl": ofLock(
+    "a queue has no TTL",
+    "locks",
+    ["WaitersProgress", "NothingIsLeft"],
+    edit(lockQueue, "renews ? queueTtlMs : null", "null")
+  ),
+  "queue-kept-alive": ofLock(
+    "every waiter renews the queue's TTL, also behind a dead one",
+    "locks",
+    ["WaitersProgress"],
+    edit(lockQueue, "place === 0 && began - renewedAt", "began - renewedAt"),
+    edit(lockQueue, "renews ? queueTtlMs : null", "queueTtlMs")
+  ),
+  "queue-not-left": ofLock(
+    "a waiter that gives up stays in the queue",
+    "locks",
+    ["WaitersProgress", "WaitersInOrder"],
+    edit(lock, "Effect.ensuring(acquire, waiter.leave)", "Effect.tap(acquire, () => waiter.leave)")
+  ),
   "keepttl-intents": {
     title: "a commit treats an absent key with KEEPTTL as expired",
     profile: "contention",
@@ -271,7 +326,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "fencing tokens start again from the backup after a restore",
     profile: "restore",
     properties: ["NeverAgain"],
-    edits: [edit(epochs, "=> tokenBase + session", "=> tokenBase + 1 + session % 100")]
+    edits: [edit("src/kv/Locks.ts", "4e14 + number", "4e14 + number % 1e6")]
   },
   "stale-file": {
     title: "a backup includes only the groups in the administrator's cluster file",
@@ -531,7 +586,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "limits",
     properties: ["Exception"],
     edits: [
-      edit("src/client/Lock.ts", "Math.min(asked, maxDurationMs)", "asked"),
+      edit(lock, "Math.min(asked, maxDurationMs)", "asked"),
       edit("src/client/swapArguments.ts", "Math.min(number, maxDurationMs)", "number"),
       edit(limits, "isNatural(ms) && ms <= maxDurationMs", "isNatural(ms)"),
       edit("src/kv/Netstrings.ts", `this.#pieces !== undefined && end === " " ? this.word() : ""`, `""`)

@@ -31,7 +31,7 @@ export const probes: ReadonlyArray<Pipeline> = [
   [["COPY", b, a, "REPLACE"]],
   [["SET", a, "1", "XX", "GET", "KEEPTTL"]],
   [["EXPIRE", a, "5", "LT"]],
-  [["LOCKSTEP.LOCK", "lock", "owner", "10"]],
+  [["LOCKSTEP.LOCK", "lock", "10"]],
   [["LOCKSTEP.READ", "stale", a]],
   // After this command the server takes the connection for that of a library, which retries a locked read by itself.
   [["LOCKSTEP.SERVERS"]],

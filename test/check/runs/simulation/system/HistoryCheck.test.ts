@@ -136,6 +136,8 @@ describe("Locks", () => {
     [undefined, [grant(1, 0, { releasedAt: 20 }), grant(2, 30)], []],
     [undefined, [grant(1, 0), grant(900, 50)], [30]],
     ["NeverEarly", [grant(1, 0), grant(2, 50)], []],
+    ["NeverEarly", [grant(1, 0, { renewedAt: 80, usedUntil: 90 }), grant(2, 120)], []],
+    [undefined, [grant(1, 0, { renewedAt: 300, usedUntil: 310 }), grant(2, 120)], [200]],
     ["NeverAgain", [grant(1, 0), grant(1, 500)], [200]],
     ["NeverAgain", [grant(2, 0), grant(1, 500)], []],
     ["Fencing", [grant(1, 0, { wroteAt: 300 }), grant(2, 200)], []]
