@@ -12,7 +12,7 @@ const key = Argument.String("key").pipe(Argument.withDescription("key to set"))
 const value = Argument.String("value").pipe(Argument.withDescription("new value"))
 const lock = Flag.String("lock").pipe(
   Flag.withDescription(
-    "name of a lock that you hold, with --token; the write is refused once another client has taken the lock"
+    "name of a lock that you hold, with --token; the write is refused once the lock is released or has expired"
   ),
   Flag.optional
 )

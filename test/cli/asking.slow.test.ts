@@ -63,7 +63,7 @@ describe("lockstep get, put, append, cas, delete", () => {
 
   test.each(cases)("%s", async (args, status, stdout, stderr) => {
     const words = [...args.split(" "), "--servers", addresses().join(",")]
-    cluster.kv = { ...cluster.kv, data: tableOf([["there", "old"], ["l:token", "7"]]) }
+    cluster.kv = { ...cluster.kv, data: tableOf([["there", "old"], ["l", "7"]]) }
     expect(await lockstep(...words)).toEqual({ status, stdout, stderr })
   })
 

@@ -1,8 +1,10 @@
 // Goal: `lockstep lock` runs its command only while it holds the lock, and exits as its help says.
 // Method: run it against servers without Raft.
-import { spawn } from "node:child_process"
+import { execFile, spawn } from "node:child_process"
+import { once } from "node:events"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, beforeEach, expect, test } from "vitest"
 import { valueOf } from "../../src/kv/Map.ts"
@@ -45,28 +47,35 @@ const lock = (program: string, ...flags: ReadonlyArray<string>) => {
 const has = (key: string) => valueOf(cluster.kv.data, key)
 
 test("lock runs the command with the token, exits with the command's code, and releases the lock", async () => {
-  cluster.kv = { ...cluster.kv, data: tableOf([["l:token", "7"]]) }
   const program =
     "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
   const ended = await lock(program).ended
-  expect(Number(has("l:token"))).toBeGreaterThan(7)
-  expect(ended).toEqual({ status: 9, stdout: `l ${has("l:token")} -x\n`, stderr: "" })
+  expect(ended).toEqual({ status: 9, stdout: expect.stringMatching(/^l 4\d{14} -x\n$/), stderr: "" })
   expect(has("l")).toBeNull()
 })
 
-test("--ephemeral leaves no key, and put accepts its token only while the lock is held", async () => {
+test("put accepts its token only while the lock is held", async () => {
   const put = (token: string): string => {
     const words = JSON.stringify([main(), "put", "k", "v", "--servers", cluster.servers[0]!.address, "--lock", "l"])
     return `process.exit(child_process.spawnSync(process.execPath, [...${words}, "--token", ${token}], { stdio: "inherit" }).status)`
   }
-  expect(await lock(put("process.env.LOCKSTEP_TOKEN"), "--ephemeral").ended).toMatchObject({ status: 0, stderr: "" })
-  expect(await lock(put("process.env.LOCKSTEP_TOKEN - 1"), "--ephemeral").ended)
-    .toMatchObject({ status: 1, stderr: "refused: the lock is no longer held with this token\n" })
-  expect([has("k"), has("l"), has("l:token")]).toEqual(["v", null, null])
+  expect(await lock(put("process.env.LOCKSTEP_TOKEN")).ended).toMatchObject({ status: 0, stderr: "" })
+  const refused = { status: 1, stderr: "refused: the lock is no longer held with this token\n" }
+  expect(await lock(put("process.env.LOCKSTEP_TOKEN - 1")).ended).toMatchObject(refused)
+  const { stdout: token } = await lock("console.log(process.env.LOCKSTEP_TOKEN)").ended
+  const late = execFile(process.execPath, ["-e", put(token)])
+  const [stderr, [status]] = await Promise.all([text(late.stderr), once(late, "exit")])
+  expect({ status, stderr }).toEqual(refused)
+  expect(cluster.kv.data).toEqual(tableOf([["k", "v"]]))
+})
+
+test("lock refuses the former flag --ephemeral, and does not run the command", async () => {
+  expect(await lock("console.log('runs')", "--ephemeral").ended)
+    .toEqual({ status: 2, stdout: "", stderr: expect.stringContaining("Unrecognized flag: --ephemeral") })
 })
 
 test("lock does not run the command while another client holds the lock", async () => {
-  cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
+  cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"]]) }
   expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({
     status: 3,
     stdout: "",
@@ -157,19 +166,18 @@ const forwarding = (program: string): string => `const options = { detached: tru
     const worker = child_process.spawn(process.execPath, ["-e", ${JSON.stringify(program)}], options)`
 
 test.each([
-  ["forwards SIGTERM", (file) => forwarding(worker(file, "setTimeout(() => process.exit(), 1500)")), []],
-  ["ignores SIGTERM", (file) => worker(file, ""), []],
-  ["ignores SIGTERM under an ephemeral lock", (file) => worker(file, ""), ["--ephemeral"]],
-  ["has already ignored a SIGINT", (file) => `process.on("SIGINT", () => {}); ${worker(file, "")}`, [], "SIGINT"]
-])("a cut-off command that %s ends before the next holder starts", async (_, program, flags, signal) => {
+  ["forwards SIGTERM", (file) => forwarding(worker(file, "setTimeout(() => process.exit(), 1500)"))],
+  ["ignores SIGTERM", (file) => worker(file, "")],
+  ["has already ignored a SIGINT", (file) => `process.on("SIGINT", () => {}); ${worker(file, "")}`, "SIGINT"]
+])("a cut-off command that %s ends before the next holder starts", async (_, program, signal) => {
   const file = join(temporaryDirectory(), "work")
   writeFileSync(file, "")
-  const first = lock(program(file), "--lease", "3", "--grace", "600", ...flags)
+  const first = lock(program(file), "--lease", "3", "--grace", "600")
   await until("the command to work", () => readFileSync(file, "utf8") !== "")
   if (signal !== undefined) first.child.kill(signal)
   await cluster.servers[0]!.stop()
   cluster.leader = "s2"
-  expect(await lock(`fs.appendFileSync(${JSON.stringify(file)}, "B")`, ...flags).ended).toMatchObject({ status: 0 })
+  expect(await lock(`fs.appendFileSync(${JSON.stringify(file)}, "B")`).ended).toMatchObject({ status: 0 })
   // An overlap needs some time to show. A slow machine can only hide it.
   await sleep(200)
   expect(readFileSync(file, "utf8").replace(/a+/g, "a")).toBe("aTaB")
@@ -182,7 +190,7 @@ test.each([
   [["--lease", "60", "--grace", "600"], 122_200]
 ])("with %j, the key outlives the lease by the grace period and a margin", async (flags, ttl) => {
   expect(await lock("", ...flags).ended).toMatchObject({ status: 0 })
-  expect(cluster.asked.flatMap(([, { operation }]) => operation?.lives ?? [])).toContainEqual(["l", ttl])
+  expect(cluster.asked.map(([, { operation }]) => operation)).toContainEqual({ op: "lock", key: "l", lease: ttl })
 })
 
 test("lock does not run the command if the acquisition has outlasted the lease", async () => {

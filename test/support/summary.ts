@@ -5,6 +5,7 @@ import { seed } from "./seed.ts"
 /** With LOCKSTEP_STRICT=1, any other skip fails the run. A pattern matches `FILE > SUITE > TEST`. */
 const allowedSkips: ReadonlyArray<readonly [pattern: RegExp, reason: string]> = [
   [/\/Clients\.slow\.test\.ts > (?!ioredis)(.* > works as it comes$|locks > )/, "CI installs no other Redis clients"],
+  [/\/manualLock\.slow\.test\.ts > /, "CI does not install redis-py"],
   [/\/currentTlc\.slow\.test\.ts > A current TLC /, "CI has only the pinned TLC"],
   [/\/plusCal\.slow\.test\.ts > the pinned jar > .* in Unicode$/, "the pinned TLC reads no Unicode operators"],
   [/\/publicHistories\.slow\.test\.ts > /, "these histories are not in the repository"],

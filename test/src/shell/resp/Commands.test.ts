@@ -353,18 +353,6 @@ describe("keys that end", () => {
     ]))
 })
 
-test("LOCKSTEP.LOCK: one has the lock, asked again too, and each holder has a greater token", () =>
-  holdInTime([
-    ["LOCKSTEP.LOCK l a 1000", ":300000000000001"], ["GET l", "$15 | 300000000000001"], ["LOCKSTEP.LOCK l b 1000", "$-1"], 900, ["LOCKSTEP.LOCK l a 1000", ":300000000000001"], ["PTTL l", ":1000"], 900,
-    ["LOCKSTEP.LOCK l b 1000", "$-1"], 101, ["LOCKSTEP.LOCK l b 1000", ":300000000000002"], ["LOCKSTEP.LOCK l a 1000", "$-1"], ["DELEX l IFEQ 300000000000001", ":0"], ["DELEX l IFEQ 300000000000002", ":1"],
-    // Whoever takes it otherwise is somebody else, though the last owner hasn't been forgotten.
-    ["SET l x NX PX 500", "+OK"], ["LOCKSTEP.LOCK l b 1000", "$-1"], ["DEL l", ":1"], ["LOCKSTEP.LOCK l b 1000", ":300000000000003"], 1001, [String.raw`MGET l l:token "\x00ownerl"`, "*3 | $-1 | $15 | 300000000000003 | $-1"],
-    // What is written with an old token is refused.
-    ["WATCH l:token", "+OK"], ["GET l:token", "$15 | 300000000000003"], ["MULTI", "+OK"], ["SET pages 1", "+QUEUED"], ["EXEC", "*1 | +OK"],
-    ["LOCKSTEP.LOCK l a 0", "-ERR invalid expire time in 'lockstep.lock' command"], ["LOCKSTEP.LOCK l a x", "-ERR value is not an integer or out of range"],
-    ["SET l:token x", "+OK"], ["LOCKSTEP.LOCK l a 5", "-ERR l:token has a value that is no token"]
-  ]))
-
 test("GETBIT, SETBIT and BITCOUNT, as in Redis", () =>
   runDialogue([
     ["SETBIT k 7 1", ":0"], ["SETBIT k 7 0", ":1"], ["SETBIT k 10 1", ":0"], ["GETBIT k 10", ":1"], ["GETBIT k 999", ":0"], ["STRLEN k", ":2"], ["SET k foobar", "+OK"],

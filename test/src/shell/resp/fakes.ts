@@ -6,6 +6,7 @@ import { holdOf } from "../../../../src/client/ReadMode.ts"
 import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { lastingText } from "../../../../src/kv/expiringKeys.ts"
+import { tokenFor } from "../../../../src/kv/Locks.ts"
 import { executeAt } from "../../../../src/kv/Map.ts"
 import type { Data, Operation, Response } from "../../../../src/kv/Map.ts"
 import { Advance, apply, InitKV, OpenSession } from "../../../../src/kv/Sessions.ts"
@@ -42,13 +43,11 @@ export class MemoryGateway {
     writtenBy: ({ reply }) => reply
   })
   #index = 0
-  #draws = 0
 
   constructor(before: (operation: Operation) => Effect.Effect<void, Refusal> = () => Effect.void) {
     const execute = (operation: Operation) => Effect.map(before(operation), () => this.execute(operation))
     this.service = Gateway.of({
       execute,
-      draw: (key) => Effect.map(before({ op: "get", key }), () => ++this.#draws),
       untrack: (id) => this.holds.release(id),
       read: (keys, _, mode = "linearizable") => holdOf(mode) !== undefined ? Effect.map(before({ op: "get", key: keys[0] }), () => {
         this.holds.open(holdOf(mode))
@@ -61,7 +60,8 @@ export class MemoryGateway {
 
   execute(given: Operation): Response {
     this.operations.push(given)
-    const operation = "versions" in given ? this.#tracked.proposed(given, this.#index, []) : given
+    const operation = "versions" in given ? this.#tracked.proposed(given, this.#index, [])
+      : given.op === "lock" ? { ...given, token: tokenFor(this.#index + 1) } : given
     const now = Advance(this.kv, this.kv.time)
     const { data, ends, response } = executeAt(now.time, now.ends ?? empty, now.data, operation)
     this.kv = { data, time: now.time, sessions: now.sessions, ...ends.size === 0 ? {} : { ends } }
@@ -170,7 +170,6 @@ export const testServer = (
   intake: new Intake(new ByteBudget(2 ** 28)),
   turns: new OptimisticCommands({ gateway, now, commandTimeout: 1000 }),
   scripts: new Map(),
-  acquisitions: new Map(),
   clients: () => [testClient()],
   maxClients: 10,
   now,

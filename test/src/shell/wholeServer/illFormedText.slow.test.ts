@@ -49,8 +49,8 @@ test.each(Object.keys(clusters))("lockstep/client refuses the text, and changes 
   onTestFinished(client.close)
   for (const key of [...keys, "\ufffd"]) await client.put(key, "\ufffd")
   for (const half of [high, low]) {
-    const more = [() => client.lock(half), () => client.lock(half, { ephemeral: true })]
-    for (const call of [...callsOf(client, half), ...more]) expectRefusal(await call().catch((error) => error))
+    const calls = [...callsOf(client, half), () => client.lock(half)]
+    for (const call of calls) expectRefusal(await call().catch((error) => error))
   }
   for (const key of [...keys, "\ufffd"]) expect(await client.get(key)).toBe("\ufffd")
   await client.put(high + low, high + low)

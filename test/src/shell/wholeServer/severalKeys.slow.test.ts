@@ -171,11 +171,11 @@ describe.each([["without shards", false], ["with shards", true]])("%s", (_, isSh
 
   test("fencing tokens stay above the epoch after FLUSHDB", async () => {
     const [ask] = all
-    const first = await ask!(["LOCKSTEP.LOCK", "job", "anna", "100000"])
+    const first = await ask!(["LOCKSTEP.LOCK", "job", "100000"])
     await ask!(["FLUSHDB"])
-    const second = await ask!(["LOCKSTEP.LOCK", "job", "bob", "100000"])
+    const second = await ask!(["LOCKSTEP.LOCK", "job", "100000"])
     expect(first).toMatch(/^:\d{15}\r/)
-    expect(Number(second.slice(1))).toBeGreaterThanOrEqual(Number(first.slice(1)))
+    expect(Number(second.slice(1))).toBeGreaterThan(Number(first.slice(1)))
   })
 })
 

@@ -98,18 +98,18 @@ def token():
     client.set("x", "v")
     changed = [client.expire("x", 10_000, nx=True), client.expire("x", 5_000, gt=True), client.expire("x", 5_000, lt=True)]
     left = client.expiretime("x") - time.time()
-    lock = lambda owner: client.execute_command("LOCKSTEP.LOCK", "report", owner, 600_000)
-    first, again, other = lock("a"), lock("a"), lock("b")
+    lock = lambda: client.execute_command("LOCKSTEP.LOCK", "report", 600_000)
+    first, other = lock(), lock()
     with client.pipeline() as all:
-        all.watch("report:token")
-        held = int(all.get("report:token")) == first
+        all.watch("report")
+        held = int(all.get("report")) == first
         all.multi()
         all.set("pages", 8)
         written = all.execute() == [True]
     released = client.execute_command("DELEX", "report", "IFEQ", first)
     return (
-        [[int(one) for one in changed], 0 < left <= 5_001 or left, first > 0, again, other, held, written, released, lock("b") > first],
-        [[1, 0, 1], True, True, first, None, True, True, 1, True],
+        [[int(one) for one in changed], 0 < left <= 5_001 or left, first > 0, other, held, written, released, lock() > first],
+        [[1, 0, 1], True, True, None, True, True, 1, True],
     )
 
 

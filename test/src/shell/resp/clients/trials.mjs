@@ -112,12 +112,12 @@ export const trials = async (mode, client) => {
       await client.expire("x", 5_000, "LT")
     ].map(Number)
     const left = await client.endOf("x") - Date.now() / 1000
-    const lock = (owner) => client.call(["LOCKSTEP.LOCK", "report", owner, "600000"])
-    const tokens = [await lock("a"), await lock("a"), await lock("b")]
+    const lock = () => client.call(["LOCKSTEP.LOCK", "report", "600000"])
+    const tokens = [await lock(), await lock()]
     const released = await client.call(["DELEX", "report", "IFEQ", `${tokens[0]}`])
     return [
-      [changed, left > 0 && left <= 5_001 || left, tokens[0] > 0, tokens, released, await lock("b") > tokens[0]],
-      [[1, 0, 1], true, true, [tokens[0], tokens[0], null], 1, true]
+      [changed, left > 0 && left <= 5_001 || left, tokens[0] > 0, tokens, released, await lock() > tokens[0]],
+      [[1, 0, 1], true, true, [tokens[0], null], 1, true]
     ]
   })
   await check("another database is refused, and nothing is written", async () => {

@@ -152,19 +152,19 @@ func main() {
 		}
 		changed := list{first, client.ExpireGT(ctx, "x", 5_000*time.Second).Val(), client.ExpireLT(ctx, "x", 5_000*time.Second).Val()}
 		left := client.ExpireTime(ctx, "x").Val() - time.Duration(time.Now().Unix())*time.Second
-		lock := func(owner string) *redis.Cmd { return client.Do(ctx, "LOCKSTEP.LOCK", "report", owner, 600_000) }
-		token, err := lock("a").Int()
+		lock := func() *redis.Cmd { return client.Do(ctx, "LOCKSTEP.LOCK", "report", 600_000) }
+		token, err := lock().Int()
 		if err != nil {
 			return nil, nil, err
 		}
-		again, _ := lock("a").Int()
+		again := lock().Err()
 		released, err := client.Do(ctx, "DELEX", "report", "IFEQ", token).Int()
 		if err != nil {
 			return nil, nil, err
 		}
-		next, err := lock("b").Int()
-		return list{changed, left > 0 && left <= 5_001*time.Second, again, released, lock("a").Err(), next > token},
-			list{list{true, false, true}, true, token, 1, redis.Nil, true}, err
+		next, err := lock().Int()
+		return list{changed, left > 0 && left <= 5_001*time.Second, again, released, next > token},
+			list{list{true, false, true}, true, redis.Nil, 1, true}, err
 	})
 	check("another database is refused, and nothing is written", func() (any, any, error) {
 		another := options
