@@ -7,8 +7,9 @@
 EXTENDS Integers, Sequences, TLC
 
 CONSTANTS Nil,
-          Sharded,  \* whether the state is a shard, which has its own counter
-          Budgets   \* what may happen: [opens, takes, retries, others, backups, restores]
+          Sharded,      \* whether the state is a shard, which has its own counter
+          Unconverted,  \* whether an earlier version began that shard, so that it has no ledger
+          Budgets       \* what may happen: [opens, takes, retries, others, backups, restores]
 
 Key == {"lock", "epoch_"}
 Store == INSTANCE ShardEpochs WITH LockOf <- [key \in Key |-> key], Shards <- 1
@@ -34,7 +35,7 @@ vars == <<state, backups, now, session, asked, heard, granted, issued, ceiling, 
 NothingIssued == [session |-> {}, token |-> {}]
 
 Init ==
-  /\ state = IF Sharded THEN [ledger |-> Store!EmptyLedger] @@ Store!InitShard ELSE Store!InitShard
+  /\ state = IF Sharded /\ ~ Unconverted THEN [ledger |-> Store!EmptyLedger] @@ Store!InitShard ELSE Store!InitShard
   /\ backups = <<>> /\ now = 0 /\ session = 0 /\ asked = Nil /\ heard = Nil /\ granted = {} /\ left = Budgets
   /\ issued = NothingIssued /\ ceiling = [session |-> 0, token |-> 0] /\ repeated = FALSE
 

@@ -30,7 +30,7 @@ export const epochs: Family<EpochsSpec, EpochsWorld> = {
   },
   define: (spec) => ({
     actor: "cluster",
-    init: InitWorld(spec.sharded),
+    init: InitWorld(spec.sharded && spec.unconverted !== true),
     left: spec.left,
     moves: [
       ...clientActions.map((action) => moveOf(spec, action, "c")),
@@ -41,7 +41,7 @@ export const epochs: Family<EpochsSpec, EpochsWorld> = {
     module: (outline) =>
       tlcModule(spec, outline, {
         extends: "Epochs, TLC",
-        constants: { Nil: "Nil", Sharded: toTla(spec.sharded) },
+        constants: { Nil: "Nil", Sharded: toTla(spec.sharded), Unconverted: toTla(spec.unconverted ?? false) },
         defined: { Budgets: toTla(spec.left) }
       }),
     decode,

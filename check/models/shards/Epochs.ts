@@ -40,8 +40,8 @@ export interface EpochsWorld {
 
 const NothingIssued: EpochsWorld["issued"] = { session: [], token: [] }
 
-export const InitWorld = (isSharded: boolean): EpochsWorld => ({
-  state: isSharded ? { ...InitShard, ledger: EmptyLedger } : InitShard,
+export const InitWorld = (hasLedger: boolean): EpochsWorld => ({
+  state: hasLedger ? { ...InitShard, ledger: EmptyLedger } : InitShard,
   backups: [],
   now: 0,
   session: 0,

@@ -293,6 +293,8 @@ export const EpochsSpec = Schema.Struct({
   layer: Schema.Literal("epochs"),
   /** Whether the state is a shard. */
   sharded: Schema.Boolean,
+  /** Whether an earlier version began that shard, so that it has no ledger. */
+  unconverted: Schema.optionalKey(Schema.Boolean),
   left: Schema.Struct({ opens: Count, takes: Count, retries: Count, others: Count, backups: Count, restores: Count })
 })
 export type EpochsSpec = WithPin<typeof EpochsSpec>
