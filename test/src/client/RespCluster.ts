@@ -26,6 +26,8 @@ const operationIn = ([op, ...rest]: ReadonlyArray<Bytes>): Operation => {
     case "put":
     case "append":
       return { op, key: key!, value: a! }
+    case "lock":
+      return { op, key: key!, lease: Number(a) }
     case "cas":
       return { op, key: key!, to: a!, from: b ?? null }
     default:
@@ -49,7 +51,7 @@ const valueOf = (reply: Reply, request: Request): RespValue => {
       return error("STALE the client has this answer")
     case "OK": {
       if (typeof reply.response === "boolean") return integer(reply.response ? 1 : 0)
-      if (request.type === "command" && request.operation.op !== "get") return simple("OK")
+      if (request.type === "command" && !["get", "lock"].includes(request.operation.op)) return simple("OK")
       return reply.response === null ? nil : bulk(reply.response)
     }
   }
