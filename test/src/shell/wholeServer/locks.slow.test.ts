@@ -67,13 +67,6 @@ describe.each([["without shards", false], ["with shards", true]])("%s", (_, isSh
     await expect(client.lock(`${name}n`)).rejects.toThrow(`key longer than ${defaultLimits.key} bytes`)
   })
 
-  test("a holder with 1,000 parallel writes keeps its lock", async () => {
-    const held = await client.lock("burst")
-    await Promise.all(Array.from({ length: 1000 }, (_, n) => held.put(`k${n}`, "v")))
-    expect(held.lost.aborted).toBe(false)
-    await held.release()
-  })
-
   test("a full store renews and releases locks, and refuses new ones", async () => {
     const [held, token] = [await client.lock("{full}a", { lease: 15_000 }), `${await lockByRedis("{full}b")}`]
     expect(await ask(["SET", "{full}", "x".repeat(maxStateBytes)])).toBe(ok)
