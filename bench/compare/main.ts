@@ -13,7 +13,7 @@ import { removeWithUs } from "../cluster/leftovers.ts"
 import { examples, histories, protocols, starter, tlc } from "./commands.ts"
 import { failing, handwritten } from "./corpusJobs.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
-import { library, migration, redis, transactions } from "./servers.ts"
+import { library, locks, migration, redis, transactions } from "./servers.ts"
 
 const root = join(import.meta.dirname, "../..")
 const ownHistories = ["check/runs/histories/etcd", "check/runs/histories/bundles", "examples/transactions"]
@@ -22,6 +22,7 @@ const sections = new Map<string, (options: Options) => ReadonlyArray<Job>>(
   Object.entries({
     redis,
     library,
+    locks,
     migration,
     transactions,
     protocols,

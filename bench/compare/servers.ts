@@ -11,6 +11,7 @@ import { versionOf } from "../cluster/tools.ts"
 import { twoGroups } from "../cluster/transactions.ts"
 import type { Job, Measurement, Options } from "./Job.ts"
 import type { Calls, Outcome } from "./libraryCalls.ts"
+import type { LockLoad } from "./lockLoads.ts"
 
 /** A load's title, its number of commands, and its arguments for `redis-benchmark`. */
 type Load = readonly [title: string, count: number, args: string]
@@ -69,18 +70,26 @@ const onTwoGroups = (checkout: string, measure: (address: string) => Promise<Mea
     Effect.runPromise
   )
 
+const onOneGroup: typeof onTwoGroups = async (checkout, measure) => {
+  await using cluster = await Cluster.start(lockstep({}, [], mainOf(checkout)))
+  return await measure(`127.0.0.1:${(await cluster.leader()).clients}`)
+}
+
 export const transactions = ({ quick }: Options): ReadonlyArray<Job> => [{
   rows: pairs.map(rowOf),
   measure: (checkout) => onTwoGroups(checkout, (address) => ratesAt(Number(address.split(":")[1]), pairs, quick))
 }]
 
-/** Each load runs in a new process, which imports the checkout's client library. */
+/** Runs a script of this directory in a new process, which imports the checkout's client library. */
+const outputOf = async <A>(script: string, checkout: string, address: string, input: object): Promise<A> => {
+  const args = [join(import.meta.dirname, script), checkout, address, JSON.stringify(input)]
+  return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout)
+}
+
 const callsAt = async (checkout: string, address: string, loads: ReadonlyArray<Calls>): Promise<Measurement> => {
   const figures: Array<number> = []
   for (const calls of loads) {
-    const args = [join(import.meta.dirname, "libraryCalls.ts"), checkout, address, JSON.stringify(calls)]
-    const { stdout } = await promisify(execFile)(process.execPath, args)
-    const { cpuMs, successes, wallMs }: Outcome = JSON.parse(stdout)
+    const { cpuMs, successes, wallMs } = await outputOf<Outcome>("libraryCalls.ts", checkout, address, calls)
     figures.push(successes, cpuMs, wallMs)
   }
   return { figures }
@@ -99,17 +108,35 @@ export const library = ({ quick }: Options): ReadonlyArray<Job> => {
     loads.flatMap(({ count, loops = "all", method }) =>
       ["successes", "client's CPU ms", "ms"].map((unit) => `${cluster}, ${count} ${method}s, ${loops} at once, ${unit}`)
     )
-  const onOneGroup = (loads: ReadonlyArray<Calls>): Job => ({
-    rows: rowsOf("one group", loads),
+  const jobOf = (cluster: string, on: typeof onOneGroup, loads: ReadonlyArray<Calls>): Job => ({
+    rows: rowsOf(cluster, loads),
     allowsZero: true,
-    measure: async (checkout) => {
-      await using cluster = await Cluster.start(lockstep({}, [], mainOf(checkout)))
-      return await callsAt(checkout, `127.0.0.1:${(await cluster.leader()).clients}`, loads)
-    }
+    measure: (checkout) => on(checkout, (address) => callsAt(checkout, address, loads))
   })
-  return [onOneGroup(ordinary), onOneGroup(bursts), {
-    rows: rowsOf("shards", bursts),
-    allowsZero: true,
-    measure: (checkout) => onTwoGroups(checkout, (address) => callsAt(checkout, address, bursts))
-  }]
+  return [
+    jobOf("one group", onOneGroup, ordinary),
+    jobOf("one group", onOneGroup, bursts),
+    jobOf("shards", onTwoGroups, bursts)
+  ]
+}
+
+export const locks = ({ quick }: Options): ReadonlyArray<Job> => {
+  const [ms, count] = quick ? [100, 10] : [3000, 1000]
+  const loads: ReadonlyArray<readonly [title: string, LockLoad]> = [
+    ["1 worker, cycles", { kind: "library", ms, workers: 1, jobMs: 0 }],
+    ["1 Redis client, cycles", { kind: "redis", ms }],
+    ...[2, 16].flatMap((workers) =>
+      [0, 5, 100].map((jobMs) =>
+        [`${workers} workers, jobs of ${jobMs} ms, cycles`, { kind: "library", ms, workers, jobMs }] as const
+      )
+    ),
+    [`${count} at once, fenced writes`, { kind: "writes", ms, count }]
+  ]
+  return Object.entries({ "one group": onOneGroup, "shards": onTwoGroups }).map(([cluster, on]): Job => ({
+    rows: loads.flatMap(([title]) => [`${cluster}, ${title}/s`, `${cluster}, ${title}, longest wait, ms`]),
+    measure: (checkout) =>
+      on(checkout, async (address) => ({
+        figures: await outputOf("lockLoads.ts", checkout, address, loads.map(([, load]) => load))
+      }))
+  }))
 }

@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { spawnSync } from "../../check/tools/support/childProcess.ts"
 import { hasRelease, lastRelease, lastReleaseFile, root } from "../src/shell/wholeServer/OlderRelease.ts"
 
-test.skipIf(!hasRelease(lastRelease.commit)).for(["library", "migration"])(
+test.skipIf(!hasRelease(lastRelease.commit)).for(["library", "locks", "migration"])(
   "the section %s has a ratio in each row (needs the git history)",
   (section) => {
     const args = ["--quick", "--only", section, "--other", lastReleaseFile(lastRelease.commit, ".")]
