@@ -379,12 +379,12 @@ describe("P10, P15, P17: the files belong together", () => {
       // Whatever follows in that format, if anything.
       for (const bytes of [other, other.subarray(0, 20)]) {
         disk.put("log-1", bytes)
-        expect((await errorOf(disk))?.message).toBe(`disk/log-1: the file has format ${another}; this version reads formats 4 to 7`)
+        expect((await errorOf(disk))?.message).toBe(`disk/log-1: the file has format ${another}; this version reads formats 4 to 8`)
       }
     }
   })
 
-  test.each([5, 6])("a log of format %d is continued in a segment of the present format", async (older) => {
+  test.each([5, 6, 7])("a log of format %d is continued in a segment of the present format", async (older) => {
     const versions = (disk: ForgetfulDisk) => disk.files.map((name) => `${name} ${versionIn(disk.get(name))}`).sort()
     const disk = await diskWith([[command(1)]], "close")
     const bytes = disk.get("log-1")

@@ -191,8 +191,8 @@ describe("the database", () => {
       db.close()
       return load(folder)
     }
-    for (const version of [2, 7]) {
-      const reason = `the file has format ${version}; this version reads formats 3 to 6`
+    for (const version of [2, 8]) {
+      const reason = `the file has format ${version}; this version reads formats 3 to 7`
       expect(changed(`PRAGMA user_version=${version}`)).toMatchObject({ kind: "foreign", reason })
     }
     expect(changed("PRAGMA application_id=7")).toMatchObject({ kind: "foreign", reason: "the file is not a Lockstep database" })

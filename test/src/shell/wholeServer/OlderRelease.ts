@@ -6,17 +6,18 @@ import { execFileSync, spawnSync } from "../../../../check/tools/support/childPr
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 
 /** The release from which lastRelease.slow.test.ts upgrades. Each release replaces it (CONTRIBUTING.md). */
-export const lastRelease = { version: "0.10.0", commit: "6f4185bc", protocolVersion: 3 } as const
+export const lastRelease = { version: "0.11.0", commit: "db3958db", protocolVersion: 3 } as const
 
-/** Release 0.9.3, the last one with an older protocol and older formats. */
-export const incompatibleRelease = "6d6ce88d"
+/** Release 0.11.0, the last one with an older protocol and older formats. */
+export const incompatibleRelease = "db3958db"
 
 const withoutIntents = "dcf1bf7"
 export const root = join(import.meta.dirname, "../../../..")
 
+const hasObject = (name: string): boolean => spawnSync("git", ["cat-file", "-e", name], { cwd: root }).status === 0
+
 /** False in a shallow clone and in an exported tree. */
-export const hasRelease = (commit: string): boolean =>
-  spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0
+export const hasRelease = (commit: string): boolean => hasObject(`${commit}^{commit}`)
 
 /**
  * A directory with these files of a commit. It lies below this checkout, so the files find its dependencies. The
@@ -49,7 +50,7 @@ export const lastReleaseFile = (commit: string, path: string): string => {
     "src",
     "check",
     "cli",
-    ...commit === lastRelease.commit ? ["entries"] : [],
+    ...hasObject(`${commit}:entries`) ? ["entries"] : [],
     "examples/replica"
   ]
   const bundle = (cwd: string): void => {

@@ -1,36 +1,24 @@
 // Goal: a cluster of the last release is upgraded without a lost write, also by an operator who restarts one server at a
-// time, and that release's client library gets right results or a refusal. Method: the release's servers, library and
-// ledger example come unchanged from the git history.
+// time, and a client library with an older protocol is refused. Method: the release's servers, library and ledger example
+// come unchanged from the git history.
 import * as Effect from "effect/Effect"
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, onTestFinished, test } from "vitest"
-import { Clients } from "../../../../check/runs/nemesis/Clients.ts"
-import type { Party } from "../../../../check/runs/nemesis/Clients.ts"
-import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { ShardAdmin } from "../../../../check/runs/nemesis/ShardAdmin.ts"
-import { TransactionClients } from "../../../../check/runs/nemesis/TransactionClients.ts"
-import type { Transact } from "../../../../check/runs/nemesis/TransactionClients.ts"
-import { workloads } from "../../../../check/runs/nemesis/workloads.ts"
-import { History, kv } from "../../../../entries/linearizability.ts"
-import "../../../../check/tools/linearizability/testing/vitest.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
-import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import type { Client } from "../../../../entries/client.ts"
-import type { KeyOperation, Response } from "../../../../src/kv/Map.ts"
 import { initialize } from "../../../../src/shell/identity/initializedMark.ts"
 import { protocolVersion } from "../../../../src/wire/protocolVersion.ts"
 import { main } from "../../../support/Program.ts"
-import { seed } from "../../../support/seed.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { hasRelease, incompatibleRelease, lastRelease, lastReleaseFile, root } from "./OlderRelease.ts"
 import { RedisWriters } from "./RedisWriters.ts"
-import { administer } from "./restoreSteps.ts"
-import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
+import { administer, integerReply } from "./restoreSteps.ts"
+import { joinGroups, layout, shards } from "./sharded.ts"
 
 const oldFile = (path: string): string => lastReleaseFile(lastRelease.commit, path)
 
@@ -89,54 +77,6 @@ const expectAgreement = async (cluster: ServedCluster): Promise<void> => {
   expect(cluster.processes.flatMap(({ ended }) => ended ?? [])).toEqual([])
 }
 
-/** The nemesis's operations on single keys and its transactions, by clients that never give up. */
-const nemesisLoad = (
-  clients: ReadonlyArray<Client>
-): {
-  readonly keys: Clients
-  readonly transactions: TransactionClients
-  readonly counts: () => ReadonlyArray<number>
-} => {
-  const counts = clients.flatMap(() => [0, 0])
-  const errors: Array<unknown> = []
-  const counted = <A>(counter: number, call: () => Promise<A>): Effect.Effect<A> =>
-    Effect.promise(call).pipe(
-      Effect.tap(() => Effect.sync(() => counts[counter]!++)),
-      Effect.tapDefect((error) => Effect.sync(() => errors.push(error)))
-    )
-  const perform = async (client: Client, x: KeyOperation): Promise<Response> => {
-    if (x.op === "cas")
-      return x.to === null
-        ? client.swap([[x.key, x.from]], [[x.key, null]])
-        : client.cas(x.key, x.from, x.to)
-    return await (x.op === "put" || x.op === "append" ? client[x.op](x.key, x.value) : client[x.op](x.key)) ?? null
-  }
-  const parties = clients.map((client, n): Party => ({
-    client: (x) => counted(2 * n, async () => ({ type: "answered", response: await perform(client, x) })),
-    remembers: true
-  }))
-  const transactors = clients.map((client, n): Transact => ({ change, keys }) =>
-    counted(2 * n + 1, async () => {
-      for (;;) {
-        const values = new Map(await Promise.all(keys.map(async (key) => [key, await client.get(key)] as const)))
-        const changes = change(values)
-        if (await client.swap(values, changes)) return { type: "committed", values, changes }
-      }
-    })
-  )
-  const start = performance.now()
-  const pace = { random: new Random(seed), now: (): number => 1000 * (performance.now() - start) }
-  const workload = workloads.append(pace.random)
-  return {
-    keys: new Clients({ ...pace, clients: parties, patient: parties[0]! }),
-    transactions: new TransactionClients({ ...pace, clients: transactors, patient: transactors[0]!, workload }),
-    counts: (): ReadonlyArray<number> => {
-      expect(errors).toEqual([])
-      return [...counts]
-    }
-  }
-}
-
 /** A user's project with the old ledger. Its `lockstep/replica` is the source that a checkout's package.json exports. */
 const ledgerProject = (checkout: string): string => {
   const project = temporaryDirectory()
@@ -175,15 +115,14 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     const { cluster, serve, writers } = await usedCluster(isSharded)
     const [old, now] = [lastRelease.protocolVersion, protocolVersion]
     const remedy = "Stop all servers, then start the newer release of Lockstep"
+    const differs = (caller: number, server: string, version: number): string =>
+      `.*differs: the caller has version ${caller}, ${server} has version ${version}. ${remedy}`
     // Until s2 is upgraded, the new s1 and the old s3 have refused each other, and retried, all the time.
     const refusals = old === now ? [] : [
-      [
-        "s1",
-        `s1 refused a connection from \\W+s3.*differs: the caller has version ${old}, s1 has version ${now}. ${remedy}`
-      ],
+      ["s1", `s1 refused a connection from \\W+s3${differs(old, "s1", now)}`],
       ["s1", `s1 has no connection to s3.*version ${now}, the peer has version ${old}. ${remedy}`],
-      ["s3", `s3 has no connection to s1.*differs: the caller has version ${old}, s1 has version ${now}. ${remedy}`],
-      ["s3", `s3 refused a connection from \\W+s1.*protocol version ${now}, s3 has protocol version ${old}`]
+      ["s3", `s3 has no connection to s1.*version ${old}, the peer has version ${now}. ${remedy}`],
+      ["s3", `s3 refused a connection from \\W+s1${differs(now, "s3", old)}`]
     ]
     const countRefusals = () => refusals.map(([id, line]) => cluster.logOf(id).match(new RegExp(line, "g"))?.length)
 
@@ -200,107 +139,16 @@ describe.each([["one group", false], ["a sharded cluster", true]])("%s (needs th
     await expectAgreement(cluster)
   })
 
-  withHistory(
-    "issues only growing tokens while it rolls forth and back, and clients of both releases share a lock",
-    async () => {
-      const { cluster, serve } = await makeCluster(isSharded ? layout : {})
-      for (const id of cluster.ids) serve(id, oldFile("joined/main.js"))
-      if (isSharded) await joinGroups(cluster)
-      const { connect } = await import(oldFile("entries/client.ts"))
-      const clients = [
-        connect({ servers: cluster.ids.map((id) => cluster.ports[id].clients), patience: 900_000 }),
-        cluster.client()
-      ]
-      onTestFinished(() => Promise.all(clients.map((client) => client.close())))
-      const tokens = []
-      let former
-      const takeTurns = async () => {
-        for (const client of [...clients, ...clients]) {
-          const lock = await client.lock("report", { lease: 600_000, patience: 900_000 })
-          await lock.put("holder", `${lock.token}`)
-          if (former !== undefined)
-            await expect(former.put("holder", "late")).rejects.toMatchObject({ name: "LockLost" })
-          tokens.push((former = lock).token)
-          await lock.release()
-        }
-        // One server grants the lock, and each other renews it.
-        const replies = []
-        for (const id of cluster.ids) {
-          const ask = await redisAt(cluster, id)
-          await until(
-            `a token from ${id}`,
-            async () =>
-              (replies[cluster.ids.indexOf(id)] = await ask(["LOCKSTEP.LOCK", "report", "anna", "600000"])).startsWith(
-                ":"
-              )
-          )
-        }
-        expect(new Set(replies).size).toBe(1)
-        tokens.push(Number(replies[0].slice(1)))
-        await clients[1].delete("report")
-      }
-      await takeTurns()
-      for (const program of [main(), oldFile("joined/main.js")]) {
-        for (const [n, id] of cluster.ids.entries()) {
-          await stop(cluster.processes[n])
-          serve(id, program)
-          await takeTurns()
-        }
-      }
-      expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b))
-      await expectAgreement(cluster)
-    }
-  )
-
-  withHistory("refuses the client library of 0.9.3 once that knows the cluster's name or sharding", async () => {
-    const { cluster } = await makeCluster({ ...isSharded ? layout : {}, cluster: "ours" })
+  withHistory("refuses the client library of 0.11.0, which changes no key", async () => {
+    const { cluster } = await makeCluster(isSharded ? layout : { commandTimeout: layout.commandTimeout })
     cluster.start()
     if (isSharded) await joinGroups(cluster)
-    const { connect } = await import(lastReleaseFile(incompatibleRelease, "src/client/index.ts"))
-    const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
-    const old = connect({ servers, patience: 900_000, ...isSharded ? {} : { cluster: "ours" } })
+    const { connect } = await import(lastReleaseFile(incompatibleRelease, "entries/client.ts"))
+    const old = connect({ servers: cluster.ids.map((id) => cluster.ports[id]!.clients), patience: 900_000 })
     onTestFinished(old.close)
-    await expect(old.put("k", "v")).rejects.toThrow(/^not done: .*the protocol differs/)
-  })
-})
-
-describe("one group (needs the git history)", () => {
-  withHistory("gives right results to the old client library, beside today's", async () => {
-    const { cluster } = await makeCluster({})
-    cluster.start()
-    const { connect } = await import(oldFile("entries/client.ts"))
-    const servers = cluster.ids.map((id) => cluster.ports[id]!.clients)
-    const clients: ReadonlyArray<Client> = [connect({ servers, patience: 900_000 }), cluster.client()]
-    const [old, today] = clients
-    const { counts, keys, transactions } = nemesisLoad(clients)
-    const loads = [keys, transactions]
-    onTestFinished(async () => {
-      for (const load of loads) load.finish()
-      await Promise.all(clients.map((client) => client.close()))
-    })
-
-    const [low, high] = [1, 4].map((shard) => keyInShard(shard, shards))
-    expect(await old.swap([[low, null], [high, null]], [[low, "a"], [high, "b"]])).toBe(true)
-    expect([await today.get(low), await today.get(high)]).toEqual(["a", "b"])
-    const lock = await old.lock("lock", { lease: 600_000 })
-    await lock.put(low, "locked")
-    await expect(today.lock("lock", { patience: 100 })).rejects.toThrow("lock")
-    await lock.release()
-    expect((await today.lock("lock")).token).toBeGreaterThan(lock.token)
-    await expect(lock.put(low, "late")).rejects.toThrow("another client has taken the lock")
-    expect(await old.get(low)).toBe("locked")
-
-    const working = Promise.allSettled(loads.map(({ work }) => Effect.runPromise(work)))
-    await until("operations of every client", () => counts().every((count) => count >= 30))
-    for (const load of loads) load.finish()
-    expect(await working).toMatchObject([{ status: "fulfilled" }, { status: "fulfilled" }])
-    // The histories end with a read of every key, so they are not linearizable if a write is lost.
-    for (const load of loads) {
-      expect(await Effect.runPromise(Effect.all(load.lastReads()))).not.toContain(false)
-      expect(load.complaints).toEqual([])
-      expect(History.of(load.history)).toBeLinearizable(kv)
-    }
-    expect(transactions.judge(join(temporaryDirectory(), "transactions.json"))).toMatchObject({ verdict: "ok" })
+    for (const call of [() => old.put("k", "v"), () => old.get("k"), () => old.lock("report")])
+      await expect(call()).rejects.toThrow(/^not done: .*the protocol differs/)
+    expect(await integerReply(cluster, "DBSIZE")).toBe(0)
   })
 })
 

@@ -25,7 +25,7 @@ import { replay } from "./releaseReplies.ts"
 import { integerReply } from "./restoreSteps.ts"
 import { entryOf, leaseMs, SampleCluster, samplesDirectory } from "./SampleCluster.ts"
 import type { Sample, Setup, StoredLock, Write } from "./SampleCluster.ts"
-import { redisAt, shards } from "./sharded.ts"
+import { shards } from "./sharded.ts"
 
 const checkout = resolve(process.argv[2] ?? join(import.meta.dirname, "../../../.."))
 const { exports, version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"))
@@ -64,48 +64,25 @@ const takeLocks = async ({ served }: SampleCluster, phase: string): Promise<Read
   const { connect } = await import(entryOf(checkout, "./client"))
   // This client is never closed, because it would release its locks.
   const client: Client = connect({ servers: [served.ports["s1"]!.clients], patience: 900_000 })
-  const byLibrary = (options: object) => async (name: string, isHeld: boolean): Promise<number> => {
-    const lock = await client.lock(name, { lease: leaseMs, ...options })
+  const byLibrary = async (name: string, isHeld: boolean): Promise<number> => {
+    const lock = await client.lock(name, { lease: leaseMs })
     await lock.put(`${name}-fenced`, phase)
     if (!isHeld) await lock.release()
     return lock.token
   }
-  const byCommand = (option: string) => async (name: string, isHeld: boolean): Promise<number> => {
-    const token = await integerReply(served, `LOCKSTEP.LOCK ${name} anna ${leaseMs} ${option}`)
-    assert.equal(await integerReply(served, `LOCKSTEP.LOCK ${name} anna ${leaseMs} ${option}`), token)
+  const byCommand = async (name: string, isHeld: boolean): Promise<number> => {
+    const token = await integerReply(served, `LOCKSTEP.LOCK ${name} ${leaseMs}`)
     if (!isHeld) assert.equal(await integerReply(served, `DELEX ${name} IFEQ ${token}`), 1)
     return token
   }
   const locks: Array<StoredLock> = []
-  const ways = {
-    "library": byLibrary({}),
-    "library-ephemeral": byLibrary({ ephemeral: true }),
-    "command": byCommand(""),
-    "command-ephemeral": byCommand("EPHEMERAL")
-  }
-  for (const [way, acquire] of Object.entries(ways)) {
+  for (const [way, acquire] of Object.entries({ library: byLibrary, command: byCommand })) {
     for (const isHeld of [true, false]) {
       const name = `${phase}-${way}-${isHeld ? "held" : "released"}`
       locks.push({ name, isHeld, token: await acquire(name, isHeld) })
     }
   }
-  if (phase === "early") {
-    // A client of 0.10.0 could leave a token ahead of the counter.
-    await client.put("ahead:token", `${locks[0]!.token + 1e9}`)
-    locks.push({ name: "ahead", isHeld: false, token: await byLibrary({})("ahead", false) })
-  }
   return locks
-}
-
-/** Logs a `get` of a lock's epoch. The session is opened in each shard, and only the key's shard accepts the command. */
-const logEpoch = async ({ served }: SampleCluster, { fields, ids }: Setup): Promise<void> => {
-  const asks = await Promise.all(ids.map((id) => redisAt(served, id)))
-  let replies = ""
-  for (const shard of "shards" in fields ? [1, 2, 3, 4] : [""]) {
-    const session = await integerReply(served, `LOCKSTEP.OPEN ${leaseMs} ${shard}`)
-    for (const ask of asks) replies += await ask(["LOCKSTEP.DO", `${session}`, "1", "1", "get", "\0epochreport"])
-  }
-  assert.match(replies, /\$15\r\n\d{15}\r\n/)
 }
 
 /** Waits until each group on this server has a snapshot. */
@@ -136,7 +113,6 @@ const record = async (setup: Setup, archive: string): Promise<void> => {
     await reconfigure({ type: "move", shard: 1, group: 2 })
     for (const write of late) await cluster.write(write)
     if (isStore) locks.push(...await takeLocks(cluster, "late"))
-    if (isStore) await logEpoch(cluster, setup)
     if (hasBackup) {
       const args = [join(checkout, "cli/main.ts"), "admin", "backup", "backup", "--cluster", "s1.json"]
       execFileSync(process.execPath, args, { cwd: cluster.directory })

@@ -3,7 +3,8 @@
 import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { SessionExpired } from "../../../../entries/client.ts"
-import { drawnFrom, epochAt } from "../../../../src/kv/Epochs.ts"
+import { epochAt } from "../../../../src/kv/Epochs.ts"
+import { tokenFor } from "../../../../src/kv/Locks.ts"
 import { administer, backupFileOf, integerReply, restoreEach } from "./restoreSteps.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
@@ -25,11 +26,12 @@ test.each([
     issued.library.push(lock.token)
     await lock.release()
     issued.session.push(await integerReply(cluster, `LOCKSTEP.OPEN 900000${isSharded ? " 1" : ""}`))
-    issued.command.push(await integerReply(cluster, "LOCKSTEP.LOCK command me 900000"))
-    expect(await integerReply(cluster, "LOCKSTEP.LOCK command me 900000")).toBe(issued.command.at(-1))
+    // A restore brings back the holder from the time of the backup.
+    await integerReply(cluster, "DEL command")
+    issued.command.push(await integerReply(cluster, "LOCKSTEP.LOCK command 900000"))
   }
   await issue()
-  expect(Math.min(...issued.library, ...issued.command)).toBeGreaterThan(drawnFrom(epochAt(began)))
+  expect(Math.min(...issued.library, ...issued.command)).toBeGreaterThan(Number(tokenFor(epochAt(began))))
   const file = backupFileOf(cluster)
   await administer(cluster, "backup", file)
 
@@ -37,7 +39,6 @@ test.each([
   const late = cluster.client()
   onTestFinished(() => late.close())
   await late.put("late", "lost with the restore")
-  await integerReply(cluster, "DEL command")
   await issue()
 
   await restoreEach(cluster, file)
@@ -63,9 +64,9 @@ test.each([
     await administer(cluster, "leave", "1")
   }
   await issue()
-  expect(await integerReply(cluster, "DBSIZE")).toBe(4)
+  expect(await integerReply(cluster, "DBSIZE")).toBe(1)
 
-  const updates = survivor.watch("library")
+  const updates = survivor.watch("command")
   await updates.next()
   await cluster.killAll()
   for (const id of cluster.ids) rmSync(cluster.folderOf(id), { recursive: true })
@@ -78,6 +79,5 @@ test.each([
   for (const [kind, numbers] of Object.entries(issued)) {
     expect(numbers, kind).toEqual([...new Set(numbers)].toSorted((a, b) => a - b))
   }
-  // `library:token`, and the three keys of `command`.
-  expect(await integerReply(cluster, "DBSIZE")).toBe(4)
+  expect(await integerReply(cluster, "DBSIZE")).toBe(1)
 })
