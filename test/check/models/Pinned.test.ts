@@ -50,6 +50,7 @@ describe("TLC's inputs for a model", () => {
       "Client",
       "EpochRules",
       "KV",
+      "LockRules",
       "Map",
       "ReplicatedKV",
       "ReplicatedLog",

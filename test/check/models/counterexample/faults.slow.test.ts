@@ -55,14 +55,14 @@ const cases: ReadonlyArray<readonly [mutant: string, property: string, faults: R
     "The request of a2 is done, with configuration 1, but it has written nothing."
   ]],
   ["LK8", "OneHolder", [
-    "c1 and c2 have the same token, 1."
+    "c1 and c2 have the same token, 400000000000002."
   ]],
   ["LT8", "NeverBack", [
     "After step 4, a read at s1 finds the key expired.",
     "At the end, a read at s2 finds the key present again."
   ]],
   ["EP4", "NeverAgain", [
-    "The restored cluster issues token 3002, although token 3002 was issued before the restore."
+    "The restored cluster issues session id 2, although session id 2 was issued before the restore."
   ]],
   ["V03", "CommandsAreDecodable", [
     "The log has a command of version 2, while the group has version 1.",
