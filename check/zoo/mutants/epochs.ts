@@ -11,8 +11,8 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     id: "EP1",
     rule: "Epoch.Clock",
     title: "a restore starts no new epoch, so ids and tokens continue from the backup",
-    edits: [{ file: rules, from: "Math.floor(unixMs) * numbersPerMs", to: "0" }],
-    spec: [{ file: spec, from: "unixMs * numbersPerMs", to: "0" }],
+    edits: [{ file: rules, from: "Math.floor(unixMs) * numbersPerMs", to: "1" }],
+    spec: [{ file: spec, from: "unixMs * numbersPerMs", to: "1" }],
     expected: [unsharded, sharded]
   },
   {
@@ -67,8 +67,8 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     id: "EP7",
     rule: "Epoch.Shards",
     title: "a restore does not raise a shard's counter",
-    edits: [{ file: "src/shards/Epochs.ts", from: "Math.max(content.opened, proposed)", to: "content.opened" }],
-    spec: [{ file: "spec/ShardEpochs.tla", from: "Max({content.opened, proposed})", to: "content.opened" }],
+    edits: [{ file: "src/shards/Epochs.ts", from: "...content, opened, kv:", to: "...content, kv:" }],
+    spec: [{ file: "spec/ShardEpochs.tla", from: "!.opened = opened, ", to: "" }],
     expected: [sharded]
   }
 ]
