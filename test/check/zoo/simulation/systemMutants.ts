@@ -326,7 +326,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "fencing tokens start again from the backup after a restore",
     profile: "restore",
     properties: ["NeverAgain"],
-    edits: [edit("src/kv/Locks.ts", "4e14 + number", "4e14 + number % 1e6")]
+    edits: [edit("src/kv/Locks.ts", "4e14 + number", "4e14 + number % 100")]
   },
   "stale-file": {
     title: "a backup includes only the groups in the administrator's cluster file",
