@@ -16,7 +16,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { isReadMode } from "../../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../../src/client/ReadMode.ts"
-import type { Answer, Servers } from "../../../../src/client/Servers.ts"
+import type { Answer, Servers, Values } from "../../../../src/client/Servers.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
 import type { Reply, Request, Time } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
@@ -141,7 +141,7 @@ export class World extends Machines<Replica["Service"]> {
   protected override reads(client: Address): Pick<Servers["Service"], "look"> {
     return {
       look: (id, keys, mode, patience) =>
-        Effect.suspend(() => {
+        Effect.suspend((): Effect.Effect<Answer<Values>> => {
           if (!isReadMode(mode)) return Effect.succeed({ type: "refused", reason: "the simulation does not support this read mode" })
           const server = serverNameOf(id)
           let committed = 0
