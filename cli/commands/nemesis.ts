@@ -228,7 +228,7 @@ const linesOf = (run: Tormented, validated: Validated | undefined, { failovers, 
     + `${grouped(refused)} without effect, ${grouped(unknown)} unknown (${(100 * unknown / all).toFixed(1)} %); the median operation overlapped ${amount(overlap, "other")} on its key`,
     `history: ${verdictWords[verdict]}, ${amount(keys.length, "key")}, all read again at the end`,
     ...run.reads === undefined ? [] : [`reads: ${run.reads.map(([mode, count]) => `${grouped(count)} ${mode}`).join(", ")}`],
-    ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, because another client had taken the lock`],
+    ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, because the lock was no longer held`],
     ...run.transactions === undefined ? [] : transactionLines(run.transactions),
     ...validated === undefined ? [] : [`traces: ${validated.text}`]
   ]
