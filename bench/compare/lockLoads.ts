@@ -11,7 +11,7 @@ export type LockLoad =
   /** Each worker has its own client, and holds the lock for `jobMs` in each cycle. */
   | { readonly kind: "library"; readonly ms: number; readonly workers: number; readonly jobMs: number }
   | { readonly kind: "redis"; readonly ms: number }
-  /** One holder sends `count` fenced writes at once, again and again. */
+  /** One holder sends `count` fenced writes at once, under two locks in turn. */
   | { readonly kind: "writes"; readonly ms: number; readonly count: number }
 
 type Figures = readonly [rate: number, longestMs: number]
@@ -69,11 +69,13 @@ const run = async (name: string, load: LockLoad): Promise<Figures> => {
       })
     )
   }
-  const lock = await open().lock(name, patient)
+  // A write is faster if the lock's key is in its last shard. With two shards, each release has one lock of each kind.
+  const locks = [await open().lock("a", patient), await open().lock("b", patient)]
   const [rate, longestMs] = await repeat(load.ms, [async (timed) => {
-    await Promise.all(Array.from({ length: load.count }, (_, n) => timed(lock.put(`key${n}`, "value"))))
+    for (const { put } of locks)
+      await Promise.all(Array.from({ length: load.count }, (_, n) => timed(put(`key${n}`, "value"))))
   }])
-  return [rate * load.count, longestMs]
+  return [rate * locks.length * load.count, longestMs]
 }
 
 const loads: ReadonlyArray<LockLoad> = JSON.parse(json)

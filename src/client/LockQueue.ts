@@ -19,9 +19,6 @@ const queueTtlMs = 2000
 /** A queue lists only the earliest waiters, because each poll reads all of it. */
 const maxListed = 32
 
-/** After so many failed attempts to join, the earliest waiter overwrites the queue. */
-const maxFailedJoins = 3
-
 const minPollIntervalMs = 5
 export const maxPollIntervalMs = 250
 
@@ -46,7 +43,6 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
   /** The claims, as this waiter has last read or written them. */
   let queue: ReadonlyArray<string> = []
   let mayBeListed = false
-  let failedWrites = 0
   let first: string | undefined
   /** The time at which this waiter has last seen a new first waiter, or renewed the TTL. */
   let renewedAt = 0
@@ -76,14 +72,14 @@ export const makeWaiter = Effect.fnUntraced(function*(clerk: Clerk, name: string
     const place = wanted.includes(claim) ? wanted.indexOf(claim) : Infinity
     const mustJoin = place < Infinity && !queue.includes(claim)
     const began = now(clock)
-    if (mustJoin || (place === 0 && began - renewedAt > queueTtlMs / 2)) {
+    const isDue = place === 0 && began - renewedAt > queueTtlMs / 2
+    if (mustJoin || isDue) {
       mayBeListed = true
-      // The queue may change during each round trip of a distant waiter. The others then have to join again.
-      const isForced = mustJoin && place === 0 && failedWrites >= maxFailedJoins
+      // The queue may change during each round trip of a distant waiter, which then overwrites it.
+      const isForced = mustJoin && isDue
       // `leave` must know the outcome. A waiter whose write is refused, as in a full store, still polls.
       const writing = Effect.uninterruptible(write(isForced ? [claim] : wanted, isForced))
-      if (yield* Effect.orElseSucceed(writing, () => false)) [renewedAt, failedWrites] = [began, 0]
-      else failedWrites++
+      if (yield* Effect.orElseSucceed(writing, () => false)) renewedAt = began
     }
     return Math.min((place + 1) * intervalMs, maxPollIntervalMs) * (1 + (yield* Random.next)) / 2
   })
