@@ -210,7 +210,7 @@ export class OnlineObject {
       ? this.#searchFrom(
         this.#search.save(),
         () => prefixesOf(this.#search, numbers, operation, { i, known }, this.#machine, this.#budget())
-      )
+      )?.map(({ prefix }) => prefix)
       : undefined
     const words = `client ${known.client}'s ${describeOperation(this.#model, known)}`
     const before = known.applied === false ? this.#returned : this.#returned - 1

@@ -78,7 +78,7 @@ const shows = ({ output }: Operation, write: Operation): boolean => {
 }
 
 /** The JSON text of the value with which an operation replaces the state. */
-const valueWritten = ({ op, value }: Operation): string | undefined => {
+export const valueWritten = ({ op, value }: Operation): string | undefined => {
   if (op === "cas" && Array.isArray(value)) return canonical((value as ReadonlyArray<Json>)[1] ?? null)
   return op === "write" || op === "put" || op === "delete" ? canonical(value) : undefined
 }

@@ -1,5 +1,6 @@
 // The echo workload of Maelstrom.
-import { compared, labelled } from "../history/reportLabels.ts"
+import { differenceOf, operandOf } from "../../pages/ValueLabels.ts"
+import { labelled } from "../history/reportLabels.ts"
 import { isAnswered } from "../history/History.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
@@ -28,8 +29,9 @@ export const echo: Workload<null> = {
     const wrong = answered.filter((row) => !isEcho(texts.json(values[row]!), texts.json(outputs[row]!)))
     const [first] = wrong
     if (first === undefined) return { verdict: "ok" }
-    const [sent, reply] = [values, outputs].map((column) => labelled(texts.text(column[first]!)))
-    const reason = compared(`${mention(history, first)} sent ${sent!}, and the reply was ${reply!}`)
+    const [sent, reply] = [texts.text(values[first]!), texts.text(outputs[first]!)]
+    const reason = `${mention(history, first)} sent ${labelled(sent)}, and the reply was ${labelled(reply)}`
+      + differenceOf(operandOf(sent, "the request", labelled), [operandOf(reply, "the reply", labelled)])
       + firstOf(wrong.length, answered.length, "replies")
     return { verdict: "illegal", rows: [first], reason }
   }

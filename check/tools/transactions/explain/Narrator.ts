@@ -2,8 +2,8 @@
 // list elements that it cited, so that abbreviations keep them.
 import { labelsOf } from "../../linearizability/history/reportLabels.ts"
 import { canonical } from "../../linearizability/history/Texts.ts"
-import { wholeLength } from "../../pages/ValueLabels.ts"
-import type { ValueLabels } from "../../pages/ValueLabels.ts"
+import { differenceOf, operandOf, wholeLength } from "../../pages/ValueLabels.ts"
+import type { Operand, ValueLabels } from "../../pages/ValueLabels.ts"
 import { abbreviated } from "./anomalyText.ts"
 import { firstDifference, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Ordered } from "./claims.ts"
@@ -40,7 +40,6 @@ export class Narrator {
   ) {
     this.#restated = restated
     this.#labels = labelsOf(recorded)
-    this.#labels.beginPart()
     this.history = history
   }
 
@@ -89,8 +88,55 @@ export class Narrator {
     return claim.is === "observed" ? [at(claim.write), at(claim.read)] : [at(claim.read), at(claim.write)]
   }
 
-  tell(claim: Claim): string {
-    return this.#labels.compared(this.#sentence(this.#restated(claim)))
+  tell(given: Claim): string {
+    const claim = this.#restated(given)
+    return this.#sentence(claim) + this.#difference(claim)
+  }
+
+  /** Compares the two values that a claim contrasts, if it has such a pair. */
+  #difference(claim: Claim): string {
+    const history = this.history
+    const operand = (value: number | undefined, role: string): Operand | undefined =>
+      value === undefined || value === INITIAL
+        ? undefined
+        : operandOf(canonical(history.valueOf(value)), role, (text, length) => this.#labels.of(text, length))
+    const compare = (a: Operand | undefined, b: Operand | undefined): string => a && b ? differenceOf(a, [b]) : ""
+    const written = (write: number, role: string) => operand(history.values.at(write), role)
+    const writes = (first: number, second: number) =>
+      compare(written(first, "the earlier value"), written(second, "the later value"))
+    const readAndWrite = (read: number, write: number) =>
+      compare(operand(valuesRead(history, read).at(-1), "the value read"), written(write, "the value written"))
+    const reads = (first: number, second: number) => {
+      const [a, b] = [valuesRead(history, first), valuesRead(history, second)]
+      const at = firstDifference(a, b)
+      return compare(operand(a[at], "the first read"), operand(b[at], "the second read"))
+    }
+
+    switch (claim.is) {
+      case "overwritten":
+      case "outdated":
+        return readAndWrite(claim.read, claim.write)
+      case "updated":
+        return readAndWrite(claim.read, claim.second)
+      case "superseded":
+        return readAndWrite(claim.read, claim.first)
+      case "listed":
+      case "ordered":
+        return writes(claim.first, claim.second)
+      case "intermediate":
+      case "reordered":
+        return writes(claim.write, claim.later)
+      case "diverged":
+        return reads(claim.read, claim.other)
+      case "inconsistent":
+        return history.kinds.at(claim.other) === WRITE
+          ? readAndWrite(claim.read, claim.other)
+          : reads(claim.other, claim.read)
+      case "unaware":
+        return this.#difference(claim.miss)
+      default:
+        return ""
+    }
   }
 
   #sentence(claim: Claim): string {

@@ -55,7 +55,7 @@ test.for([
 test("a reason shows where an output differs from a state that the model describes", () => {
   const document = (n) => `${"a".repeat(40)}${n}${"z".repeat(40)}`
   expect(reasonWith({ describeState: (s) => JSON.stringify(s) }, document(1), document(2)))
-    .toMatch(/they first differ at character 42: #1 has …a+2z+…, and the other value has …a+1z+…/)
+    .toMatch(/#1 and the state first differ at character 42: #1 has …a+2z+…, and the state has …a+1z+…/)
 })
 
 test("a reason names no difference between an output and a state with the same text", () => {
