@@ -27,10 +27,23 @@ export const scrollToCurrent = (list: Element): void => {
   list.scrollTop += Math.min(current.top - top, Math.max(0, current.bottom - bottom))
 }
 
+/** Replaces the children of a list. If an entry had the focus, its successor or else the current entry gets it. */
+export const replaceEntries = (list: Element, children: ReadonlyArray<Node>): void => {
+  const focused = list.querySelector<HTMLElement>("[data-entry]:focus")
+  // After a tap, the page stays where it is.
+  const preventScroll = focused?.matches(":focus-visible") !== true
+  list.replaceChildren(...children)
+  if (focused === null) return
+  const entries = [...list.querySelectorAll<HTMLElement>("[data-entry]:enabled")]
+  const same = entries.find(({ dataset }) => dataset["entry"] === focused.dataset["entry"])
+  const successor = same ?? entries.find((entry) => entry.hasAttribute("aria-current")) ?? entries[0]
+  successor?.focus({ preventScroll })
+}
+
 /** A longer fact stands in a box that scrolls, and is left out of the window at the pointer. */
 export const isLongFact = ([, text]: Fact): boolean => text.length > 300
 
-const factList = (facts: ReadonlyArray<Fact>): HTMLElement =>
+export const factList = (facts: ReadonlyArray<Fact>): HTMLElement =>
   element("dl", {}, ...facts.flatMap((fact) => [
     element("dt", {}, fact[0]),
     element("dd", isLongFact(fact) ? { class: "long", tabindex: "0" } : {}, fact[1])
@@ -53,6 +66,7 @@ export const sectionElements = (
         element("ol", {}, ...entries.map(({ hint, item, sign, text }) => {
           const words = [element("span", { class: "sign" }, sign), element("span", { class: "text" }, printable(text))]
           const button = element("button", item === selected && item !== undefined ? { "aria-current": "true" } : {}, ...words)
+          button.dataset["entry"] = `${item} ${title}`
           if (item === undefined) button.disabled = true
           else button.addEventListener("click", () => go(item))
           return element("li", {}, button, ...(hint === "" ? [] : [element("span", { class: "hint" }, printable(hint))]))

@@ -79,14 +79,14 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
     ordersWith: (item) => orders.flatMap(({ places }, n) => places.has(item) ? [n] : []),
     path: (scene, n) => orders[n] === undefined ? undefined : pathOf(scene, orders[n], sheet.orders[n]!),
     sections: (selected, n) => [
-      selected === undefined
-        ? {
-          title: sheet.verdict === "illegal" ? "Core" : "Operation",
-          note: sheet.verdict === "illegal" ? coreNote(sheet) : "Select an operation to see all about it.",
-          facts: [],
-          entries: [...marked("blocked"), ...marked("core"), ...marked("context")].map((item) => entry(item, markSigns[marks.get(item)!], words[marks.get(item)!]))
-        }
-        : { title: titleOf(selected), note: "", facts: factsOf(selected), entries: [] },
+      ...selected === undefined ? [] : [{ title: titleOf(selected), note: "", facts: factsOf(selected), entries: [] }],
+      // The list stays while one of its entries is selected, so that the entry can keep the focus.
+      ...selected !== undefined && !marks.has(selected) ? [] : [{
+        title: sheet.verdict === "illegal" ? "Core" : "Operation",
+        note: sheet.verdict === "illegal" ? coreNote(sheet) : "Select an operation to see all about it.",
+        facts: [],
+        entries: [...marked("blocked"), ...marked("core"), ...marked("context")].map((item) => entry(item, markSigns[marks.get(item)!], words[marks.get(item)!]))
+      }],
       ...orderSections(sheet, orders[n], n, texts, selected, entry)
     ]
   }

@@ -2,7 +2,7 @@
 import type { Picture, Sheet } from "../Picture.ts"
 import { circleDrawing } from "./CycleScene.ts"
 import { courseDrawing } from "./CourseScene.ts"
-import { element, isLongFact, scrollToCurrent, sectionElements, textNodes, Tooltip } from "./Details.ts"
+import { element, factList, isLongFact, replaceEntries, scrollToCurrent, sectionElements, textNodes, Tooltip } from "./Details.ts"
 import { listenToGestures } from "./Gestures.ts"
 import { legendElements } from "./Legend.ts"
 import { objectDrawing } from "./ObjectScene.ts"
@@ -30,6 +30,15 @@ const read = async (): Promise<Picture> => {
   const bytes = Uint8Array.from(atob($("data").textContent), (c) => c.charCodeAt(0))
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))
   return await new Response(stream).json() as Picture
+}
+
+/** Undoes one level of JSON's escapes. */
+const unescaped = (text: string): string => text.replaceAll(/\\(?:u[\da-f]{4}|["\\bfnrt])/g, (escape) => JSON.parse(`"${escape}"`) as string)
+
+/** The forms in which a text is searched: as it is shown, as it was stored, and as the strings of a stored document read. */
+const searchable = (text: string): string => {
+  const stored = unescaped(text)
+  return [...new Set([text, stored, unescaped(stored)])].map((form) => printable(form).toLowerCase()).join("\n")
 }
 
 const keys: ReadonlyArray<readonly [string, string]> = [
@@ -134,6 +143,9 @@ class Page {
     // A long name would push the cause out of view.
     const reason = printable(reasonOf(sheet)).replace(keyText(sheet.name), (name) => this.#labels.of(name, sheetNameLength))
     $("reason").replaceChildren(...textNodes(reason))
+    const isShortened = sheet.kind === "object" && keyText(sheet.name).length > sheetNameLength
+    $("key").hidden = !isShortened
+    $("key").replaceChildren(...isShortened ? [factList([["key", keyText(sheet.name)]])] : [])
     this.#listSheets()
     this.#show(this.#drawing.scene)
     this.#showFirst()
@@ -230,23 +242,26 @@ class Page {
   }
 
   #details() {
-    $("details").replaceChildren(
-      ...sectionElements(this.#drawing.sections(this.#selected, this.#order), this.#selected, (item) => this.#go(item))
+    replaceEntries(
+      $("details"),
+      sectionElements(this.#drawing.sections(this.#selected, this.#order), this.#selected, (item) => this.#go(item))
     )
     for (const section of $("details").children) scrollToCurrent(section)
   }
 
   #listSheets() {
-    const wanted = $<HTMLInputElement>("filter").value.toLowerCase()
-    const all = this.#picture.sheets.flatMap((sheet, n) => `${sheet.name} ${sheet.reason}`.toLowerCase().includes(wanted) ? [{ sheet, n }] : [])
+    const wanted = printable($<HTMLInputElement>("filter").value).toLowerCase()
+    const all = this.#picture.sheets.flatMap((sheet, n) => searchable(`${sheet.name} ${sheet.reason}`).includes(wanted) ? [{ sheet, n }] : [])
     const listed = all.slice(0, mostSheets).map(({ n, sheet }) => {
       const note = noteOf(sheet)
       const button = element("button", n === this.#sheet ? { "aria-current": "true" } : {}, element("b", { title: printable(sheet.name) }, this.#nameOf(sheet)), element("small", {}, note))
+      button.dataset["entry"] = String(n)
       button.addEventListener("click", () => this.#openSheet(n))
       return element("li", { class: sheet.kind === "object" ? sheet.verdict : "story" }, button)
     })
     const more = all.length - listed.length
-    $("sheets").replaceChildren(...listed, ...(more > 0 ? [element("li", { class: "more" }, `${more.toLocaleString("en")} more: use the filter`)] : []))
+    const remark = all.length === 0 ? "Nothing matches the filter." : more > 0 ? `${more.toLocaleString("en")} more: use the filter` : ""
+    replaceEntries($("sheets"), [...listed, ...(remark === "" ? [] : [element("li", { class: "more" }, remark)])])
     scrollToCurrent($("sheets"))
   }
 
@@ -256,9 +271,9 @@ class Page {
     const { sheets } = this.#picture
     this.#index ??= sheets.flatMap((each, sheet) => {
       const { factsOf, items, titleOf } = this.#drawingOf(each).scene
-      return items.map((item) => ({ sheet, item, words: printable([titleOf(item), ...factsOf(item).flat()].join(" ")).toLowerCase() }))
+      return items.map((item) => ({ sheet, item, words: searchable([titleOf(item), ...factsOf(item).flat()].join(" ")) }))
     })
-    const isNamed = sheets.map(({ name }) => printable(name).toLowerCase().includes(wanted))
+    const isNamed = sheets.map(({ name }) => searchable(name).includes(wanted))
     this.#found = wanted === "" ? [] : this.#index.filter(({ sheet, words }) => isNamed[sheet]! || words.includes(wanted))
     this.#exact = sheets.findIndex(({ name }) => name === text || name === text.trim())
     $("found").textContent = wanted === "" ? "" : `${this.#found.length.toLocaleString("en")} found`

@@ -50,7 +50,13 @@ const together = (transactions) =>
 
 const padded = (middle) => `${"x".repeat(300)}${middle}${"y".repeat(300)}`
 
+const podKey = (n) => `/registry/pods/production/checkout-${n}/containers/app/status`
+
 const histories = {
+  pods: inTurn(Array.from({ length: 12 }, (_, n) => staleRead("a", "b", podKey(n))).flat()),
+  order: inTurn(
+    staleRead(...["pending", "paid"].map((status) => JSON.stringify({ name: `A "${status}" one`, status })))
+  ),
   hebrew: inTurn([
     { op: "put", value: "ירוק" },
     { op: "cas", value: ["ירוק", "כחול"], output: true },
@@ -200,6 +206,56 @@ describe.skipIf(chromium === undefined)(
         expect(await page.locator("#reason").evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0)
         expect(await page.locator("#sheets b").allInnerTexts())
           .toEqual([expect.stringMatching(/^#1 x+…y+$/), expect.stringMatching(/^#2 x+…y+$/)])
+      })
+
+      test("shows the open key whole", async () => {
+        await open("pods")
+        for (const n of [0, 1]) {
+          await page.locator("#sheets button").nth(n).click()
+          expect(await page.innerText("main")).toContain(podKey(n))
+        }
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width)
+        await open("users")
+        expect(await page.isVisible("#key")).toBe(false)
+      })
+
+      test("shows at least four entries of the list of keys", async () => {
+        await open("pods")
+        const list = await page.locator("#sheets").boundingBox()
+        const fourth = await page.locator("#sheets li").nth(3).boundingBox()
+        expect(fourth.y + fourth.height).toBeLessThanOrEqual(list.y + list.height)
+      })
+
+      test("says that a filter matches nothing", async () => {
+        await open("pods")
+        await page.fill("#filter", "checkout-99")
+        expect(await page.innerText("#sheets")).toBe("Nothing matches the filter.")
+        await page.fill("#filter", "checkout-9")
+        expect(await page.locator("#sheets li").count()).toBe(1)
+        expect(await page.locator("#sheets button").count()).toBe(1)
+      })
+
+      test.for(['"status":"paid"', String.raw`\"status\":\"paid\"`, 'A "paid" one'])(
+        "finds %s in a stored document",
+        async (text) => {
+          await open("order")
+          await page.fill("#search", text)
+          expect(await page.textContent("#found")).toBe("1 found")
+        }
+      )
+
+      test.for([
+        ["the core", "two", '[aria-label="Core"] button'],
+        ["an order", "two", '[aria-label^="Longest order"] button'],
+        ["a cycle", "ring", '[aria-label^="Each must"] button'],
+        ["the list of keys", "two", "#sheets button"]
+      ])("keeps the focus on an entry of %s after Enter", async ([, name, entries]) => {
+        await open(name)
+        const entry = page.locator(entries).nth(1)
+        await entry.press("Enter")
+        expect(await entry.evaluate((element) => element.matches("[aria-current]:focus"))).toBe(true)
+        await page.keyboard.press("Escape")
+        expect(await entry.evaluate((element) => element.matches(":focus"))).toBe(true)
       })
 
       test("tells long names of clients apart", async () => {
