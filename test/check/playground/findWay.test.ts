@@ -3,24 +3,7 @@ import type { Moment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { findWay } from "../../../check/playground/page/lessons/findWay.ts"
 import { runTo } from "../../../check/playground/search/Run.ts"
 import { longTest } from "../../support/tier.ts"
-import { challengeIds, challengeOf } from "./challenges.ts"
-
-/** The single steps that the page's buttons give at this moment. */
-const stepsAt = (id: string, m: Moment): Array<string> => {
-  const { engine } = challengeOf(id)
-  if (m.kind === "model") return engine.choicesOf(m)
-  const ofServers = m.ids.flatMap((s) => [
-    ...["heartbeat", "timeout", "read", "snapshot", "partition", m.down.has(s) ? "restart" : "crash"]
-      .map((verb) => `${verb} ${s}`),
-    `propose ${s} y`,
-    `client 3 open at ${s}`,
-    `client 2 get k at ${s}`
-  ])
-  const ofMessages = m.inFlight.flatMap(({ position }) =>
-    ["deliver", "drop", "duplicate"].map((verb) => `${verb} ${engine.messageName(m, position)}`)
-  )
-  return [...ofServers, ...ofMessages, "heal", "drop all"].filter((step) => engine.whyNot(m, step) === undefined)
-}
+import { challengeIds, challengeOf, randomSteps, stepsAt } from "./challenges.ts"
 
 /** The first steps that take away what the task needs: a leader's term, a message, or a log's lack of an entry. */
 const harmful: Record<string, Array<string>> = {
@@ -40,7 +23,7 @@ const hinted = async (id: string, commands: Array<string>, memory?: number) => {
   if (challenge.isSolvedAt(moment)) return "solved"
   const search = (goal) => challenge.engine.runSearch({ from: runTo(moment), goal, memory }, () => {})
   const way = await findWay({ ...challenge, moment }, search)
-  if (way === undefined) return "no way"
+  if (way === undefined || way === "impossible") return way ?? "no way"
   return challenge.isSolvedAt(challenge.after([...commands, ...way])) ? "solved" : `misled by ${way.join("; ")}`
 }
 
@@ -91,6 +74,35 @@ describe("Hint", () => {
       taken.push(...m.inFlight.map(({ position }) => `deliver ${engine.messageName(m, position)}`))
       expect(await hinted("10b-stale-read", taken, 2 ** 20), taken.join("; ")).toBe("solved")
     }
+  })
+
+  it("calls the goal impossible when nobody can take the lock again", async () => {
+    const commands = ["release Anna", "take Anna", "release Anna", "take Anna", "release Anna"]
+    expect(await hinted("15b-lost-update", commands)).toBe("impossible")
+  })
+
+  longTest("calls the goal of a model impossible exactly if no sequence of its steps reaches it", async () => {
+    const id = "15b-lost-update"
+    const { after, engine, isSolvedAt } = challengeOf(id)
+    const canBeSolved = (m: Moment): boolean => {
+      const reached = new Map([[JSON.stringify(m.world), m]])
+      for (const at of reached.values()) {
+        if (isSolvedAt(at)) return true
+        for (const line of stepsAt(id, at)) {
+          const [next] = engine.step(at, line)
+          if (!reached.has(JSON.stringify(next.world))) reached.set(JSON.stringify(next.world), next)
+        }
+      }
+      return false
+    }
+    const results = new Set()
+    for (let n = 0; n < 5; n++) {
+      const commands = randomSteps(id, n, 6 * n)
+      const expected = canBeSolved(after(commands)) ? "solved" : "impossible"
+      expect(await hinted(id, commands), commands.join("; ")).toBe(expected)
+      results.add(expected)
+    }
+    expect(results).toEqual(new Set(["solved", "impossible"]))
   })
 
   it("does not offer a result of the model checker that breaks the task", async () => {

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks"
 import type { RaftMoment } from "../../../models/scenarios/story/Moment.ts"
 import { inspectServer } from "../session/inspected.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
-import { actionsOn } from "./actionsOn.ts"
+import { actionsOn, isOffered } from "./actionsOn.ts"
 import type { Action } from "./actionsOn.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
@@ -81,10 +81,8 @@ interface Props {
   readonly last?: ComponentChildren
 }
 
-const basicActions = ["time out", "heartbeat", "write", "apply", "crash", "restart"]
-
 export const Actions = ({ first, last, m, shown }: Props): JSX.Element => {
-  const offers = (name: string): boolean => shown === undefined || [...basicActions, ...shown].includes(name)
+  const offers = (name: string): boolean => isOffered(name, shown)
   const { engine, fail, selected } = useSession()
   const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
   const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!

@@ -7,7 +7,7 @@ import { inspectMessage } from "../session/inspected.ts"
 import { act, fail, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { messageLabel, messageTitle, termStyle } from "./labels.ts"
-import { arrivalCommand, isBlocked } from "./schedule.ts"
+import { arrivalCommand, isBlocked, newestFirst } from "./schedule.ts"
 
 /** How many more rows each "Show more" lists. */
 const PAGE = 20
@@ -68,11 +68,13 @@ const deliverAll = (m: RaftMoment): void => {
 }
 
 export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
-  const [listed, setListed] = useState(PAGE)
+  const [paged, setListed] = useState(PAGE)
+  // Hint may name any message.
+  const listed = getSession().advice === "hint" ? Infinity : paged
   const count = m.inFlight.length
   const none = count === 0 ? "no message is in flight" : null
-  // The newest come first: they are what the step on screen has sent. Rows are keyed by place, so the focus stays.
-  const flights = m.inFlight.toSorted((a, b) => b.sentAt - a.sentAt).slice(0, listed)
+  // Rows are keyed by place, so the focus stays.
+  const flights = newestFirst(m).slice(0, listed)
   return (
     <section class="panel cluster-messages">
       <header>

@@ -10,6 +10,12 @@ export interface Action {
   readonly shortcut?: string
 }
 
+const basicActions = ["time out", "heartbeat", "write", "apply", "crash", "restart"]
+
+/** Whether a view has the control with this name in lower case. The full view has no `shown`, and every control. */
+export const isOffered = (name: string, shown: ReadonlySet<string> | undefined): boolean =>
+  shown === undefined || basicActions.includes(name) || shown.has(name)
+
 /** The actions on one server. Those of features that are turned off are left out. */
 export const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
   const { id } = s

@@ -61,6 +61,9 @@ export const isBlocked = (m: RaftMoment, { position }: Flight): boolean => {
   return m.down.has(dest) || !canReach(m, source, dest)
 }
 
+/** The messages in flight in the order of the page's list, which begins with what the latest step has sent. */
+export const newestFirst = (m: RaftMoment): ReadonlyArray<Flight> => m.inFlight.toSorted((a, b) => b.sentAt - a.sentAt)
+
 /** The message reaches the end of its link. */
 export const arrivalCommand = (engine: Engine, m: RaftMoment, flight: Flight): string =>
   `${isBlocked(m, flight) ? "drop" : "deliver"} ${engine.messageName(m, flight.position)}`

@@ -3,6 +3,7 @@ import type { Moment, RaftMoment } from "../../../models/scenarios/runner/Steppe
 import type { Goal, Outcome } from "../../search/Search.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { freshValue } from "../cluster/freshValue.ts"
+import { heartbeatCommand } from "../cluster/schedule.ts"
 import { isReached, searchTarget } from "./isSolved.ts"
 import type { Route } from "./routes.ts"
 
@@ -16,13 +17,37 @@ export interface Attempt {
   readonly routes: ReadonlyArray<Route>
 }
 
-/** The moments of a command; none if the command is impossible, or delivers a message that is not in flight. */
+/** The commands of the buttons that have the effect of the step to `m`. */
+const pressesFor = (engine: Engine, { event: { flights, server, type }, line, parent }: RaftMoment): Route => {
+  const m = parent!
+  switch (type) {
+    case "drop":
+      return line === "drop all" ? [line] : flights.map(({ position }) => `drop ${engine.messageName(m, position)}`)
+    case "partition":
+      return m.partition.length > 0 ? ["heal", line] : [line]
+    case "restart":
+      return m.down.has(server!) ? [line] : [`crash ${server}`, line]
+    case "propose":
+      return [`propose ${server} ${freshValue(m)}`]
+    case "heartbeat":
+      return [heartbeatCommand(m, m.servers.get(server!)!)]
+    default:
+      return [line]
+  }
+}
+
+/**
+ * The moments of a single command, one for each press of a button; none if the command is impossible, or delivers a
+ * message that is not in flight.
+ */
 const tried = (engine: Engine, from: Moment, command: string): ReadonlyArray<Moment> => {
   try {
-    const line = from.kind === "raft" ? command.replace(/^(propose \S+) .*/, `$1 ${freshValue(from)}`) : command
-    const moments = engine.step(from, line)
-    const isStale = (m: Moment): boolean => m.kind === "raft" && m.event.type === "deliver" && !m.event.flights[0]
-    return moments.some(isStale) ? [] : moments
+    const m = engine.step(from, command)[0]!
+    if (m.kind === "model") return [m]
+    if (m.event.type === "deliver" && !m.event.flights[0]) return []
+    const presses = pressesFor(engine, m)
+    let at = from
+    return presses.join() === m.line ? [m] : presses.map((line) => at = engine.step(at, line)[0]!)
   } catch (error) {
     if (error instanceof engine.ScriptError) return []
     throw error
@@ -30,7 +55,7 @@ const tried = (engine: Engine, from: Moment, command: string): ReadonlyArray<Mom
 }
 
 /** Takes the possible ones of the commands until the goal is reached; `undefined` if it never is. */
-const wayBy = ({ engine, goal, moment }: Attempt, commands: Route): Route | undefined => {
+export const wayBy = ({ engine, goal, moment }: Attempt, commands: Route): Route | undefined => {
   const lines: Array<string> = []
   let at = moment
   for (const command of commands) {
@@ -122,17 +147,19 @@ function* continuations({ engine, moment, routes }: Attempt): Generator<Route> {
 
 /**
  * Steps that solve the challenge: the rest of the written solution, adapted to the run, or else a result of `search`,
- * the model checker. Neither looks far, so `undefined` does not mean that there is no way.
+ * the model checker. Neither looks far, so `undefined` does not mean that there is no way. Only the run of a model has
+ * the same bounds as its search, which can therefore prove the goal `impossible`.
  */
 export const findWay = async (
   attempt: Attempt,
   search: (target: Goal) => Promise<Outcome>
-): Promise<Route | undefined> => {
+): Promise<Route | "impossible" | undefined> => {
   for (const commands of continuations(attempt)) {
     const way = wayBy(attempt, commands)
     if (way !== undefined) return shortened(attempt, way)
   }
   const target = searchTarget(attempt.goal)
   const outcome = target && await search(target)
-  return outcome?.verdict === "found" ? wayBy(attempt, outcome.commands) : undefined
+  if (outcome?.verdict === "found") return wayBy(attempt, outcome.commands)
+  return attempt.moment.kind === "model" && outcome?.explorations[0]?.status === "partial" ? "impossible" : undefined
 }

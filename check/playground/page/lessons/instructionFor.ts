@@ -3,6 +3,7 @@ import type { Moment, RaftMoment } from "../../../models/scenarios/runner/Steppe
 import { actionsOn } from "../cluster/actionsOn.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { messageTitle } from "../cluster/labels.ts"
+import { newestFirst } from "../cluster/schedule.ts"
 
 /** The buttons that are not named after the command's verb. */
 const names: Readonly<Record<string, string>> = {
@@ -16,38 +17,52 @@ const names: Readonly<Record<string, string>> = {
 
 const nameOf = (verb: string): string => names[verb] ?? verb[0]!.toUpperCase() + verb.slice(1)
 
-const forRaft = (engine: Engine, m: RaftMoment, command: string): string => {
+export interface Instruction {
+  readonly text: string
+  /** The control's name for `isOffered`. Absent: the control is in every view of a challenge. */
+  readonly needs?: string
+}
+
+const ordinal = (n: number): string => `${n}${n % 100 - n % 10 !== 10 && ["th", "st", "nd", "rd"][n % 10] || "th"}`
+
+/** The message's row in the list. Its place is counted from the top, among the rows with the same title. */
+const rowOf = (m: RaftMoment, position: number): string => {
+  const title = messageTitle(m.sent[position]!)
+  const alike = newestFirst(m).map((flight) => flight.position).filter((n) => messageTitle(m.sent[n]!) === title)
+  return alike.length === 1 ? title : `${ordinal(alike.indexOf(position) + 1)} ${title} in the list`
+}
+
+const forRaft = (engine: Engine, m: RaftMoment, command: string): Instruction => {
   const [verb = "", first = "", ...rest] = command.split(" ")
   const name = nameOf(verb)
   const flight = m.inFlight.find(({ position }) => command === `${verb} ${engine.messageName(m, position)}`)
-  if (flight !== undefined) return `Press ${name} on the ${messageTitle(m.sent[flight.position]!)}`
-  const at = (button: string): string => `Select ${first}, and press ${button}`
+  if (flight !== undefined) return { text: `Press ${name} on the ${rowOf(m, flight.position)}` }
+  const at = (button: string, needs = button.toLowerCase(), selected = first): Instruction => ({
+    text: `Select ${selected}, and press ${button}`,
+    needs
+  })
   switch (verb) {
     case "heal":
-      return "Press Heal"
+      return { text: "Press Heal", needs: "isolate" }
     case "drop":
-      return first === "all" ? "Press Drop all" : `Press Drop on each message ${[first, ...rest].join(" ")}`
+      return { text: "Press Drop all" }
     case "partition":
-      return /^partition \w+( \|[^|]+)?$/.test(command) ? at("Isolate") : `Press Partition… for ${command.slice(10)}`
+      return at("Isolate")
     case "client":
-      return `Select c${first} and ${/ at (\w+)/.exec(command)![1]}, and press ${nameOf(rest[0]!)}`
+      return at(nameOf(rest[0]!), "clients", `c${first} and ${/ at (\w+)/.exec(command)![1]}`)
     case "change":
-      return `${at(name)} for the voters ${rest.slice(1).join(" ")}`
+      return at(`${name} for the voters ${rest.slice(1).join(" ")}`, "members")
+    case "finish-change":
+      return at(name, "members")
     case "read":
-      return at([name, ...rest].join(" "))
-    case "restart":
-      return at(m.down.has(first) ? name : "Crash, then Restart")
-    default: {
-      const server = m.servers.get(first)
-      const action = server && actionsOn(m, server).find((each) => each.command.startsWith(`${verb} `))
-      return at(action?.name ?? name)
-    }
+      return rest.length === 0 ? at(name) : at(`${name} ${rest[0]}`, "clients")
+    default:
+      return at(actionsOn(m, m.servers.get(first)!).find((each) => each.command.startsWith(`${verb} `))?.name ?? name)
   }
 }
 
-/** What the student does to give the command at this moment. */
-export const instructionFor = (engine: Engine, m: Moment, command: string): string => {
-  if (m.kind === "raft") return forRaft(engine, m, command)
-  const choice = engine.stepsOf(m).find(({ line }) => line === command)
-  return choice === undefined ? command : engine.describeChoice(m.spec, choice.step)
-}
+/** What the student does to give the command at this moment. The command is a step of `wayBy`: one press. */
+export const instructionFor = (engine: Engine, m: Moment, command: string): Instruction =>
+  m.kind === "raft"
+    ? forRaft(engine, m, command)
+    : { text: engine.describeChoice(m.spec, engine.stepsOf(m).find(({ line }) => line === command)!.step) }
