@@ -3,8 +3,9 @@ import type { Moment } from "../../../models/scenarios/runner/Stepper.ts"
 import { goals } from "../../search/goals.ts"
 import type { Goal } from "../../search/Search.ts"
 import type { Engine } from "../cluster/Engine.ts"
+import { deadEnds } from "./deadEnds.ts"
 import type { Route } from "./routes.ts"
-import { deadEnds, runConditions } from "./runConditions.ts"
+import { runConditions } from "./runConditions.ts"
 
 const conditionsOf = (goal: string): ReadonlyArray<string> => goal.split(" and ")
 
@@ -29,8 +30,8 @@ export const isReached = (goal: string, m: Moment, engine: Engine): boolean =>
 
 /** Why no further step can reach the goal; `undefined` if no condition is known to be out of reach. */
 export const whyUnreachable = (goal: string, m: Moment, engine: Engine): string | undefined =>
-  conditionsOf(goal).map((condition) => deadEnds[condition])
-    .find((deadEnd) => m.kind === "raft" && deadEnd?.[0](m, engine))?.[1]
+  conditionsOf(goal).flatMap((condition) => deadEnds[condition] ?? [])
+    .find(([holds]) => m.kind === "raft" && holds(m, engine))?.[1]
 
 /** Whether the run to `moment` passes through the challenge's start, and reaches the goal after it. */
 export const isSolved = (goal: string, moment: Moment, start: Route, engine: Engine): boolean => {

@@ -5,7 +5,7 @@ import { storesX } from "../../search/goals.ts"
 import type { Engine } from "../cluster/Engine.ts"
 import { judge } from "../cluster/verdict.ts"
 
-type RunCondition = (m: RaftMoment, engine: Engine) => boolean
+export type RunCondition = (m: RaftMoment, engine: Engine) => boolean
 
 /** The server that the last step has made leader. */
 const elected = ({ event: { step } }: RaftMoment): Server | undefined =>
@@ -15,9 +15,9 @@ const elected = ({ event: { step } }: RaftMoment): Server | undefined =>
 const commits = ({ ghost, parent }: RaftMoment): boolean =>
   ghost.committed.length > (parent?.ghost.committed.length ?? 0)
 
-const isXCommitted = ({ ghost }: RaftMoment): boolean => ghost.committed.some(({ entry }) => entry.value === "x")
+export const isXCommitted = ({ ghost }: RaftMoment): boolean => ghost.committed.some(({ entry }) => entry.value === "x")
 
-const hasS1Crashed: RunCondition = (m, { pathTo }) =>
+export const hasS1Crashed: RunCondition = (m, { pathTo }) =>
   pathTo(m).some(({ down, event }) => down.has("s1") || (event.type === "restart" && event.server === "s1"))
 
 export const runConditions: Readonly<Record<string, RunCondition>> = {
@@ -49,19 +49,4 @@ export const runConditions: Readonly<Record<string, RunCondition>> = {
   notLinearizable: (m, { historyOf }) =>
     (m.event.replied.length > 0 || m.reads.some(({ answeredAt }) => answeredAt === m.depth))
     && judge(historyOf(m)).verdict === "illegal"
-}
-
-/** A fact about a run that no later step undoes, and its words. */
-type DeadEnd = readonly [holds: RunCondition, reason: string]
-
-const xIsKept: DeadEnd = [isXCommitted, "x is committed, and Raft never loses a committed entry"]
-
-/** For a condition of a goal, the fact after which it cannot hold any more. */
-export const deadEnds: Readonly<Record<string, DeadEnd>> = {
-  nobodyHasLed: [({ ghost }) => ghost.leaders.length > 0, "a server has been leader"],
-  s1HasNotCrashed: [hasS1Crashed, "s1 has crashed"],
-  committedWithTwoDown: [(m) => m.ghost.committed.length >= 2 && !isXCommitted(m), "another entry has replaced x"],
-  stepCommitsX: [isXCommitted, "x is already committed"],
-  writeIsLost: xIsKept,
-  majorityIsOverwritten: xIsKept
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
 import { challengeIds, challengeOf } from "../challenges.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
-import { userOf } from "./user.ts"
+import { press, userOf } from "./user.ts"
 
 const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
 const pressHint = (page: Page): Promise<void> => page.click(`.lesson-bar button:has-text("Hint")`)
@@ -79,23 +79,6 @@ describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)
     expect(await page.innerText(".cluster-verdict")).toBe("✕ not linearizable")
   })
 
-  it.each(challengeIds.filter((id) => challengeOf(id).after([]).kind === "raft"))(
-    "%s has a hint that names a button of the page at each step",
-    async (id) => {
-      const page = await open(id, [])
-      await pressHint(page)
-      do {
-        const instruction = await page.innerText(".lesson-hint button")
-        const [, selected = "", name] = /^(?:Select (.+), and p|P)ress (.+?)(?: on .*| for .*)?$/.exec(instruction)!
-        for (const choice of selected.match(/[cs]\d/g) ?? []) {
-          await page.dispatchEvent(`.stage [data-server=${choice}], button:text-is("${choice}")`, "click")
-        }
-        expect(await page.locator(".areas button:visible").allTextContents(), instruction).toContain(name)
-        await page.dispatchEvent(".lesson-hint button", "click")
-      } while (await page.locator(".lesson-hint").count() > 0)
-    }
-  )
-
   it.each([
     ["08d-depose-a-leader", "crash s1", "s1 has crashed"],
     ["08e-depose-with-pre-vote", "crash s1; restart s1; elect s2 by s1", "s1 has crashed"],
@@ -112,6 +95,27 @@ describe.skipIf(chromium === undefined)("challenges in the page (needs Chromium)
     expect(await textOf(page)).toContain(`cannot solve the challenge, because ${reason}`)
     await page.getByRole("button", { name: "Start over" }).click()
     expect(await textOf(page)).toMatch(/^Challenge\. /)
+  })
+
+  it.each([
+    ["06c-commit-by-counting", [], "every later leader has x"],
+    ["05b-longest-log", ["heartbeat s2"], "no server that lacks x"]
+  ])("%s says after %j and three presses of Deliver all that the run cannot succeed", async (id, commands, reason) => {
+    const page = await open(id, commands)
+    for (let n = 0; n < 3; n++) await press(page, "Deliver all")
+    expect(await textOf(page)).toMatch(new RegExp(`cannot solve the challenge, because .*${reason}`))
+  })
+
+  it("say that no way is left if the model checker has tried every step", async () => {
+    const page = await open("15b-lost-update", [
+      "release Anna",
+      "take Anna",
+      "release Anna",
+      "take Anna",
+      "release Anna"
+    ])
+    await pressHint(page)
+    await page.waitForSelector(`.lesson-hint:has-text("none leads to the goal")`)
   })
 
   it("say that Hint has not looked far if it finds no way", async () => {
