@@ -1,4 +1,4 @@
-// Goal: the runs of lessons 6 and 13 show what their paragraphs say, beyond the output that the files record.
+// Goal: the runs of lessons 5, 6 and 13 show what their paragraphs say, beyond the output that the files record.
 import { describe, expect, it } from "vitest"
 import type { RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { scheduleOf } from "../../../check/playground/page/cluster/schedule.ts"
@@ -21,6 +21,14 @@ const run = (id: string) => {
 
 const copiesOf = (value: string, { servers }: RaftMoment): number =>
   [...servers.values()].filter(({ log }) => correct.entriesOf(log).some((entry) => entry.value === value)).length
+
+describe("the lesson on log repair", () => {
+  it("begins with as many different logs as its text says", () => {
+    const [start] = run("05a-log-repair").states
+    const logs = new Set([...start!.servers.values()].map(({ log }) => JSON.stringify(correct.entriesOf(log))))
+    expect(data.lessons["05a-log-repair"]).toContain(`${["one", "two", "three"][logs.size - 1]} different logs`)
+  })
+})
 
 describe("the lesson on Figure 8", () => {
   it("loses a client's write from four servers, one copy in a paragraph", () => {
