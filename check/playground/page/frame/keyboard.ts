@@ -60,7 +60,8 @@ const isTaken = (event: KeyboardEvent): boolean => {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true
   if (document.querySelector("dialog:modal") !== null) return true
   const has = (selector: string) => event.target instanceof Element && event.target.matches(selector)
-  if (has("select")) return ["ArrowUp", "ArrowDown", " "].includes(event.key)
+  // A menu finds an entry by the characters that the user types.
+  if (has("select")) return event.key.length === 1 || ["ArrowUp", "ArrowDown"].includes(event.key)
   return has("input, textarea") || (event.key === " " && has("button, summary, [role=button]"))
 }
 

@@ -96,8 +96,19 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     await page.keyboard.press("Space")
     expect(await page.innerText(".lesson-play")).toBe("Pause")
     await menu.focus()
-    for (const key of ["ArrowDown", "ArrowDown", "v"]) await page.keyboard.press(key)
+    for (const key of ["ArrowDown", "ArrowDown", "Tab", "v"]) await page.keyboard.press(key)
     expect([await menu.inputValue(), await page.innerText(".view-button")]).toEqual(["01c-no-leader", "Simple view"])
+  })
+
+  it("leaves typed letters to the menu of lessons, which finds a title by them", async () => {
+    const page = await open()
+    const menu = page.locator(".lesson-picker select")
+    await menu.focus()
+    await page.keyboard.press("l")
+    expect(await page.locator("dialog").count()).toBe(0)
+    expect(await menu.locator("option:checked").textContent()).toMatch(/^L/)
+    await page.keyboard.type("nxv?")
+    expect(await page.locator(`dialog, .areas[data-view="full"]`).count()).toBe(0)
   })
 
   it("has Help in the simple view", async () => {
