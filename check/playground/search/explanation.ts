@@ -7,7 +7,7 @@ import type { Promised } from "../../models/kv/KV.ts"
 import { mapText, replyText } from "../../models/kv/Notation.ts"
 import { promised as promisedByStore } from "../../models/kv/Properties.ts"
 import type { KVWorld } from "../../models/kv/ReplicatedKV.ts"
-import { describeModelStep, stateLinesOf } from "../../models/scenarios/runner/ModelRun.ts"
+import { stateLinesOf } from "../../models/scenarios/runner/ModelRun.ts"
 import type { ModelMoment } from "../../models/scenarios/runner/ModelRun.ts"
 import { entriesOf } from "../../models/raft/Log.ts"
 import { boxes, contents, snapshotText } from "../../models/scenarios/story/Notation.ts"
@@ -136,8 +136,6 @@ const layerDifferences = ({ spec, world }: ModelMoment, correct: ModelMoment): A
 
 const modelDifferences = (actual: ModelMoment, correct: ModelMoment): Array<string> => {
   if (same(actual.world, correct.world)) return []
-  const [step, correctStep] = [describeModelStep(actual), describeModelStep(correct)]
-  if (step !== correctStep) return [`${step} (with the rules in src/: ${correctStep})`]
   const named = layerDifferences(actual, correct)
   if (named.length > 0) return named
   const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]

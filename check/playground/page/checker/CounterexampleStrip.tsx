@@ -30,7 +30,7 @@ export const CounterexampleStrip = ({ counterexample }: Props): JSX.Element | nu
         <b>Step {node.moment.depth}</b>
         {label}
       </button>
-      <p title={text}>{text}</p>
+      {text !== "" && <p title={text}>{text}</p>}
     </div>
   )
   return (

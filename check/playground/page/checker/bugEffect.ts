@@ -6,6 +6,7 @@ import { data } from "../engine/data.ts"
 import type { Engine } from "../engine/link.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { Session } from "../session/session.ts"
+import { differenceText } from "./differenceText.ts"
 
 /** The correct rules' moment, as long as the runs agree. Then their difference at one step, and after it nothing. */
 interface Comparison {
@@ -13,7 +14,7 @@ interface Comparison {
   readonly effect?: string
 }
 
-type Rules = Pick<Session, "edits" | "mutant">
+type Rules = Pick<Session, "edits" | "engine" | "mutant">
 
 const comparisons = new WeakMap<Moment, Comparison>()
 const engines = new Map<Variant | undefined, Engine>()
@@ -28,24 +29,25 @@ const correctEngine = (mutant: string | undefined): Engine => {
   return engines.get(variant)!
 }
 
-const compare = (engine: Engine, moment: Moment, before: Comparison | undefined): Comparison => {
+const compare = (rules: Rules, moment: Moment, before: Comparison | undefined): Comparison => {
   if (before !== undefined && before.correct === undefined) return {}
+  const engine = correctEngine(rules.mutant)
   const refusal = before?.correct && engine.whyNot(before.correct, moment.line)
   if (refusal !== undefined) {
     return { effect: `The rules in src/ do not allow this step${moment.kind === "raft" ? `: ${refusal}` : ""}.` }
   }
   const correct = before?.correct ? engine.step(before.correct, moment.line).at(-1)! : engine.begin(moment.setup)
-  const found = engine.differences(moment, correct)
-  return found.length === 0 ? { correct } : { effect: `${found.slice(0, 2).join("; ").replace(/^the /, "The ")}.` }
+  const effect = differenceText({ engine: rules.engine, moment }, { engine, moment: correct })
+  return effect === undefined ? { correct } : { effect }
 }
 
-/** What the changed rules do wrong at this moment, if it is the first of its run at which they differ. */
-export const bugEffectAt = ({ edits, mutant }: Rules, moment: Moment): string | undefined => {
-  if (mutant === undefined && Object.keys(edits).length === 0) return undefined
+/** What the changed rules do wrong at this moment, if it is the first of its run at which they differ. May be empty. */
+export const bugEffectAt = (rules: Rules, moment: Moment): string | undefined => {
+  if (rules.mutant === undefined && Object.keys(rules.edits).length === 0) return undefined
   const pending: Array<Moment> = []
   for (let at: Moment | undefined = moment; at !== undefined && !comparisons.has(at); at = at.parent) pending.push(at)
   for (const at of pending.reverse()) {
-    comparisons.set(at, compare(correctEngine(mutant), at, at.parent && comparisons.get(at.parent)))
+    comparisons.set(at, compare(rules, at, at.parent && comparisons.get(at.parent)))
   }
   return comparisons.get(moment)?.effect
 }

@@ -9,7 +9,9 @@ const data = await playgroundData()
 
 /** All bugs and models take minutes, so they run only with LOCKSTEP_SWEEP=1. */
 const isSweep = process.env["LOCKSTEP_SWEEP"] === "1"
-const bugs = offeredBugs(data).filter(({ id }) => isSweep || ["C01", "C10", "Q02", "K08", "G07", "TX1"].includes(id))
+const bugs = offeredBugs(data).filter(({ id }) =>
+  isSweep || ["C01", "C05", "C10", "Q02", "K08", "G07", "LK1", "TX1"].includes(id)
+)
 const sample = ["split-vote", "figure-8", "lease-new-leader", "kv-retry", "shards-move", "transactions-chain"]
 const models = Object.values(data.models)
   .filter(({ distinct, name }) => distinct !== undefined && (isSweep || sample.includes(name)))
@@ -70,6 +72,7 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
       expect(await text(page, ".checker-loss b"), id).toBe(await text(page, ".why-depth"))
       expect(await page.locator(".checker-cause").count(), id).toBe(1)
       stories[id] = await text(page, ".checker-strip")
+      expect(await text(page, ".checker-cause"), id).not.toMatch(/actors|":|(Hear|Fail) /)
     }
     expect(stories).toMatchObject({
       C01: expect.stringMatching(/s1\.commitIndex is 1 instead of 0.*committed entry 1 .* is lost: s3 leads term 4/),
