@@ -8,6 +8,7 @@ import { CheckerDialog } from "./checker/index.ts"
 import { ClusterRow } from "./cluster/ClusterRow.tsx"
 import { Figure2Panel } from "./figure2/index.ts"
 import { Area } from "./frame/Area.tsx"
+import { MissingEdits } from "./frame/MissingEdits.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
 import { useModelPlay } from "./frame/useModelPlay.ts"
@@ -65,15 +66,17 @@ export const App = (): JSX.Element => {
       <TopBar view={view} />
       <main class="areas" data-view={view}>
         <Area name="lesson">
+          {view === "simple" && <ErrorLine />}
           <LessonBar />
         </Area>
         <Area name="checker">
+          <MissingEdits />
           <CheckerDialog />
         </Area>
         {scene === undefined ? <FullView /> : <SimpleView scene={scene} />}
         <Inspector />
       </main>
-      <ErrorLine />
+      {view === "full" && <ErrorLine />}
     </>
   )
 }

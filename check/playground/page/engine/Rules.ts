@@ -27,6 +27,8 @@ export interface CompiledRules {
   readonly sitesOf: (file: string) => Sites
   /** The places at which these rules differ from the correct ones. */
   readonly changes: ReadonlyArray<Change>
+  /** The files that the edits change, each with its changed rules. A mutant's changes do not count. */
+  readonly edited: () => ReadonlyArray<{ readonly file: string; readonly names: ReadonlyArray<string> }>
   /** For a worker: `link(plainCode)` is the engine at full speed. */
   readonly plainCode: Texts
   /** For a worker: `link(probedCode, tracer())` is the engine whose errors name their file and line. */
@@ -110,19 +112,25 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
     }
     return compile(file, texts[file]!, editChecks(file, sources)).probed
   }
+  const filesChangedFrom = (base: Texts): ReadonlyArray<string> =>
+    ruleFiles.filter((file) => texts[file] !== base[file])
+  const changesFrom = (base: Texts, file: string): ReadonlyArray<Change> => {
+    const version = (text = ""): Version => {
+      const { functions, sites } = compiled(file, text)
+      return { functions, sites, text }
+    }
+    return changesIn(file, version(base[file]), version(texts[file]))
+  }
   return {
     texts,
     sitesOf: (file) => compiled(file, texts[file]),
     probedCode: code(probed),
     get changes(): ReadonlyArray<Change> {
-      return ruleFiles.filter((file) => texts[file] !== data.texts[file]).flatMap((file) => {
-        const version = (text = ""): Sites & { text: string } => {
-          const { functions, sites } = compiled(file, text)
-          return { functions, sites, text }
-        }
-        return changesIn(file, version(data.texts[file]), version(texts[file]))
-      })
+      return filesChangedFrom(data.texts).flatMap((file) => changesFrom(data.texts, file))
     },
+    edited: () =>
+      filesChangedFrom(unedited)
+        .map((file) => ({ file, names: [...new Set(changesFrom(unedited, file).map(({ rule }) => rule))] })),
     get plainCode(): Texts {
       return code((file) => compiled(file, texts[file]).plain)
     }

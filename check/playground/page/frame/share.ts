@@ -4,6 +4,7 @@ import { data } from "../engine/data.ts"
 import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
 import { positionOf } from "../lessons/position.ts"
 import { resumeLesson } from "../lessons/place.ts"
+import { notesOf, withNotes } from "../session/editNotes.ts"
 import {
   attempt,
   fail,
@@ -21,25 +22,34 @@ import { isAboutLocks, lockLesson, withoutLooks } from "./earlierLocks.ts"
 import { fragmentOf, readFragment } from "./link.ts"
 import type { Linked } from "./link.ts"
 
-/** A scenario, with the session's mutant in place of the one that the run began with. */
-const withMutant = ({ mutant }: Session, text: string): string =>
-  (mutant === undefined ? "" : `mutant ${mutant}\n`) + text.replace(/^mutant .*\n/m, "")
+/** The edits with which the run was made, in this tab or before it was shared. */
+const editNotes = ({ madeWith, rules }: Session): Array<string> => [...new Set([...madeWith, ...notesOf(rules)])]
+
+/** A scenario that names the session's edits, and its mutant in place of the one that the run began with. */
+const withRules = (session: Session, text: string): string => {
+  const { mutant } = session
+  return withNotes(
+    editNotes(session),
+    (mutant === undefined ? "" : `mutant ${mutant}\n`) + text.replace(/^mutant .*\n/m, "")
+  )
+}
 
 /** The run up to the step on screen, with the output that `lockstep scenario` expects. */
 export const scenarioText = (session: Session): string =>
-  withMutant(session, session.engine.scenarioOf(session.node.moment))
+  withRules(session, session.engine.scenarioOf(session.node.moment))
 
 const pageUrl = (): string => location.href.split("#")[0]!
 
 /** A link to the step on screen, with the rest of its branch. */
 export const linkTo = async (session: Session): Promise<string> => {
   const { engine, lesson, node, root } = session
-  const [setup] = withMutant(session, engine.scenarioOf(root.moment)).split("----")
+  const [setup] = engine.scenarioOf(root.moment).split("----")
   const text = setup + branchOf(node).slice(1).map(({ moment }) => `${moment.line}\n`).join("")
   const fragment = await fragmentOf({
-    text,
+    text: withRules(session, text),
     ...(node.next === undefined ? {} : { step: node.moment.depth }),
-    ...(lesson === undefined ? {} : { lesson })
+    // A lesson's text and its mark "Solved" do not apply to edited rules.
+    ...(lesson === undefined || editNotes(session).length > 0 ? {} : { lesson })
   })
   return pageUrl() + fragment
 }
@@ -73,8 +83,10 @@ const openLinked = ({ lesson, step, text }: Linked): void => {
   if (lesson !== undefined) enterLesson(lesson, getSession())
   if (step === undefined) return
   const path = pathTo(getSession().node)
-  if (step >= path.length) throw new Error(`link: "step=${step}" is past the last step, ${path.length - 1}`)
-  goTo(path[step]!)
+  if (step < path.length) goTo(path[step]!)
+  else if (path.at(-1)!.refused.length === 0) {
+    throw new Error(`link: "step=${step}" is past the last step, ${path.length - 1}`)
+  }
 }
 
 /** A run of locks that today's rules cannot repeat gives way to the lesson on locks. */

@@ -19,4 +19,8 @@ export const CopyButton = ({ text }: { readonly text: string }): JSX.Element => 
 export const EditsNote = (): JSX.Element | null =>
   Object.keys(useSession().edits).length === 0
     ? null
-    : <p class="share-note">Your edits of the rules are not included. Without them, the run may differ.</p>
+    : (
+      <p class="share-note">
+        Your edited rules are only named. Without their code, the run may differ.
+      </p>
+    )

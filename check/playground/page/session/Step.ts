@@ -45,3 +45,7 @@ export const unflatten = (saved: ReadonlyArray<SavedStep>): ReadonlyArray<Step> 
   }
   return steps
 }
+
+/** The first step of a branch with these commands. */
+export const branchWith = (lines: ReadonlyArray<string>): Step | undefined =>
+  unflatten(lines.map((line, n) => ({ line, comment: undefined, isOwn: false, parent: n - 1, isNext: n > 0 })))[0]

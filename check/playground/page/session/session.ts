@@ -5,8 +5,9 @@ import type { Tree } from "../../../models/scenarios/runner/Stepper.ts"
 import { data } from "../engine/data.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { RuleChanges, Rules } from "../engine/Rules.ts"
+import { notesIn, notesOf, withoutNotes } from "./editNotes.ts"
 import { endOf, Node, pathTo } from "./Node.ts"
-import { flatten, unflatten } from "./Step.ts"
+import { branchWith, flatten, unflatten } from "./Step.ts"
 import type { SavedStep, Step } from "./Step.ts"
 
 export type { Node }
@@ -18,6 +19,7 @@ export type Edits = Readonly<Record<string, string>>
 /** A run with all its branches and its rules, as JSON. */
 export interface Work extends Pick<State, "mutant" | "edits" | "lesson" | "selected" | "isWorthKeeping" | "advice"> {
   readonly prefersFullView: boolean
+  readonly madeWith?: State["madeWith"]
   /** The scenario of each root. */
   readonly setups: ReadonlyArray<string>
   readonly steps: ReadonlyArray<SavedStep>
@@ -30,6 +32,8 @@ interface State {
   readonly engine: Rules["engine"]
   readonly mutant: string | undefined
   readonly edits: Edits
+  /** The notes on the edits with which somebody else made this run. */
+  readonly madeWith: ReadonlyArray<string>
   /** The id of the open lesson. */
   readonly lesson: string | undefined
   /** A scenario has one root for each `servers` line. */
@@ -54,6 +58,7 @@ export interface Opening {
   readonly text: string
   /** Default: the mutant that the scenario names, or else the correct rules. */
   readonly mutant?: string | undefined
+  /** Default: the present edits if the scenario's notes name them, or else none. */
   readonly edits?: Edits | undefined
   readonly lesson?: string | undefined
   /** The scenario's name in error messages. */
@@ -156,10 +161,11 @@ const mutantIn = (text: string, name: string): string | undefined => {
 const setupsOf = ({ engine, roots }: State): Array<string> => roots.map(({ moment }) => engine.scenarioOf(moment))
 
 export const savedWork = (): Work => {
-  const { advice, edits, isWorthKeeping, lesson, mutant, node, prefersFullView = false, roots, selected } = state
+  const { advice, edits, isWorthKeeping, lesson, madeWith, mutant, node, prefersFullView = false, roots, selected } =
+    state
   const saved = flatten(roots)
   const run = { setups: setupsOf(state), steps: [...saved.values()], at: [...saved.keys()].indexOf(node) }
-  return { mutant, edits, lesson, selected, advice, isWorthKeeping, prefersFullView, ...run }
+  return { mutant, edits, madeWith, lesson, selected, advice, isWorthKeeping, prefersFullView, ...run }
 }
 
 export const setEarlier = (earlier: ReadonlyArray<Work>): void => update({ earlier: earlier.slice(0, maxEarlier) })
@@ -170,16 +176,49 @@ const setAside = (reopened?: Work): ReadonlyArray<Work> => {
   return state?.isWorthKeeping ? [savedWork(), ...earlier].slice(0, maxEarlier) : earlier
 }
 
+const lastNodeOf = (roots: ReadonlyArray<Node>): Node => {
+  let node = roots.at(-1)!
+  while (node.children.length > 0) node = node.children.at(-1)!
+  return node
+}
+
+/** The runs of a scenario. If `mayEndEarly`, the first impossible step and all later ones count as refused. */
+const rootsOf = (rules: Rules, text: string, name: string, mayEndEarly: boolean): Array<Node> => {
+  const { engine } = rules
+  try {
+    return engine.openScenarios(text, name).map((tree) => nodesOf(rules, tree))
+  } catch (error) {
+    if (!mayEndEarly || !(error instanceof engine.Stuck)) throw error
+    const roots = rootsOf(rules, text.split("\n", error.line - 1).join("\n"), name, false)
+    const commands = engine.parseScenario(text, name).blocks.flatMap((block) => block.commands)
+    const rest = commands.filter(({ line }) => line >= error.line).map((command) => command.text)
+    lastNodeOf(roots).refused.push(branchWith(rest)!)
+    return roots
+  }
+}
+
+/** The notes of `madeWith` whose edits these rules lack. */
+export const missingEdits = ({ madeWith, rules }: Pick<State, "madeWith" | "rules">): ReadonlyArray<string> =>
+  madeWith.length === 0 ? [] : [...new Set(madeWith).difference(new Set(notesOf(rules)))]
+
+/** The present edits, if the notes name them all. */
+const editsNamedBy = (notes: ReadonlyArray<string>): Edits =>
+  notes.length > 0 && state?.rules !== undefined && notesOf(state.rules).every((note) => notes.includes(note))
+    ? state.edits
+    : {}
+
 /** Replaces the run by a scenario, and returns whether the scenario could be run. */
-export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenario", text }: Opening): boolean =>
+export const open = ({ at = "start", edits, lesson, mutant, name = "scenario", text }: Opening): boolean =>
   attempt(() => {
-    const loaded = rulesFor(mutant ?? mutantIn(text, name), edits)
-    const roots = loaded.engine.openScenarios(text, name).map((tree) => nodesOf(loaded.rules, tree))
-    let node = roots[0]!
-    if (at === "end") { for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)! }
+    const notes = notesIn(text)
+    const loaded = rulesFor(mutant ?? mutantIn(text, name), edits ?? editsNamedBy(notes))
+    const madeWith = missingEdits({ madeWith: notes, rules: loaded.rules })
+    const roots = rootsOf(loaded.rules, withoutNotes(text), name, madeWith.length > 0)
+    const node = at === "end" ? lastNodeOf(roots) : roots[0]!
     const hasSteps = lesson === undefined && roots.some(({ children }) => children.length > 0)
-    const kept = { isWorthKeeping: hasSteps || Object.keys(edits).length > 0, earlier: setAside() }
-    update({ ...loaded, ...showing(node), ...kept, roots, lesson, advice: undefined, selected: "s1", playing: false })
+    const kept = { isWorthKeeping: hasSteps || Object.keys(loaded.edits).length > 0, earlier: setAside() }
+    const run = { ...showing(node), roots, lesson, madeWith }
+    update({ ...loaded, ...run, ...kept, advice: undefined, selected: "s1", playing: false })
   })
 
 /** Repeats the steps below `old` after the scenario `setup`, and adds each step's copy to `copies`. */
@@ -220,14 +259,15 @@ export const setRules = (rules: RuleChanges): boolean =>
 /** Replaces the run and the rules by saved ones, and returns whether this page can run them. */
 export const restore = (work: Work): boolean =>
   attempt(() => {
-    const { advice, at, edits, isWorthKeeping, lesson, mutant, prefersFullView, selected, setups } = work
+    const { advice, at, edits, isWorthKeeping, lesson, madeWith = [], mutant, prefersFullView, selected, setups } = work
     const loaded = rulesFor(mutant, edits)
     const steps = unflatten(work.steps)
     const copies = new Map<Step, Node>()
     const roots = setups.map((setup, n) => replay(loaded.rules, setup, steps[n]!, copies))
     const node = copies.get(steps[at]!) ?? endOf(roots[0]!)
     const kept = { isWorthKeeping, earlier: setAside(work) }
-    update({ ...loaded, ...showing(node), ...kept, roots, lesson, advice, selected, prefersFullView, playing: false })
+    const run = { ...showing(node), roots, lesson, madeWith }
+    update({ ...loaded, ...run, ...kept, advice, selected, prefersFullView, playing: false })
   })
 
 const actions = { act, back, fail, forward, goTo, open, select, setPlaying, setRules }

@@ -2,7 +2,7 @@
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import { figure3Invariants, invariantTexts } from "../../../models/table/invariantTexts.ts"
-import { pathTo, useSession } from "../session/session.ts"
+import { missingEdits, pathTo, useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 
 const Verdict = ({ value }: { readonly value: boolean }): JSX.Element => (
@@ -12,7 +12,9 @@ const Verdict = ({ value }: { readonly value: boolean }): JSX.Element => (
 )
 
 export const Invariants = (): JSX.Element => {
-  const { engine, goTo, node } = useSession()
+  const session = useSession()
+  const { engine, goTo, node } = session
+  const caveat = missingEdits(session).length > 0 ? " without the edit" : ""
   const { moment } = node
   const [isListOpen, setListOpen] = useState(false)
   const rest = engine.invariantsAt(moment)
@@ -55,10 +57,10 @@ export const Invariants = (): JSX.Element => {
         {violated.length === 0 && <p class="muted">Checked after every step. Select one to read it.</p>}
       </div>
       <button onClick={() => setListOpen(true)}>
-        {holding.length} of {holding.length + violated.length} hold: show all
+        {holding.length} of {holding.length + violated.length} hold{caveat}: show all
       </button>
       {isListOpen && (
-        <Dialog title="Invariants, checked after every step" onClose={() => setListOpen(false)}>
+        <Dialog title={`Invariants, checked after every step${caveat}`} onClose={() => setListOpen(false)}>
           <dl class="invariants-all" tabIndex={0}>
             {[...violated, ...holding].map((name) => (
               <>

@@ -80,12 +80,12 @@ describe.skipIf(chromium === undefined)("a student's work (needs Chromium)", () 
     expect(await shownStep(page)).toBe("Step 2600: restart s1")
   })
 
-  it("keeps edited rules across a reload, and out of the address", async () => {
+  it("keeps edited rules across a reload, and their code out of the address", async () => {
     const page = await open({ scenario: firstVote })
     await applyEdit(page)
     await reload(page)
     expect(await rulesOf(page)).toBe("(edited)")
-    await soon(() => linkedText(page)).toMatch(/^servers 3\s+timeout s1\ndeliver .*\n$/)
+    await soon(() => linkedText(page)).toMatch(/^# Made with edited rules: .*\nservers 3\s+timeout s1\ndeliver .*\n$/)
     expect(await rulesOf(await open({ hash: await hashOf(page) }))).toBe("")
   })
 

@@ -77,6 +77,31 @@ describe.skipIf(chromium === undefined)("the layout (needs Chromium)", () => {
     }
   })
 
+  it.each([{ width: 1280, height: 720 }, upright, sideways])(
+    "covers no button of a challenge with the message of a disabled button at $width × $height",
+    async (viewport) => {
+      const page = await open({ viewport, lesson: "09c-split-the-cluster" })
+      for (const view of ["simple", "full"]) {
+        // The first click leaves no message to drop.
+        await press(page, "Drop all", 2)
+        expect(await page.locator(".error-line").isVisible()).toBe(true)
+        expect(await page.evaluate(covered, ".lesson-bar button, .error-line button"), view).toEqual([])
+        await page.keyboard.press("v")
+      }
+    }
+  )
+
+  it.each([320, 390, 660])("fits the top bar with Earlier work into %i pixels, in both views", async (width) => {
+    const page = await open({ viewport: { width, height: 844 }, scenario: "servers 3\ntimeout s1" })
+    await choose(page, "01a-election")
+    for (const view of ["simple", "full"]) {
+      expect(await page.locator(`.top-bar[data-view=${view}] button:text-is("Earlier work")`).isVisible()).toBe(true)
+      expect(await page.$eval(".top-bar", (bar) => bar.scrollWidth), view).toBe(width)
+      expect(await page.evaluate(covered, ".top-bar :is(button, select)"), view).toEqual([])
+      await page.keyboard.press("v")
+    }
+  })
+
   it("keeps the servers in view on a phone's side, while the panels scroll", async () => {
     const page = await open({ viewport: sideways, lesson: "06b-overwrite-a-majority" })
     await page.evaluate("scrollTo(0, document.body.scrollHeight)")
