@@ -88,9 +88,12 @@ describe("a dead end of a challenge", () => {
     expect(firstDeadEnd(id, commands)?.line).toBeUndefined()
   })
 
-  for (const id of new Set(deadEnds.map(([first]) => first!))) {
+  for (const id of new Set(deadEnds.map((row) => row[0]!))) {
     longTest(`${id} has no way to the goal from the first one of a random run`, async () => {
-      const moments = Array.from({ length: 12 }, (_, seed) => firstDeadEnd(id, randomSteps(id, seed, 40)) ?? []).flat()
+      // The random steps include no append.
+      const first = id === "11b-apply-twice" ? [`client 2 append k "y" at s2`] : []
+      const runs = Array.from({ length: 12 }, (_, seed) => randomSteps(id, seed, 40, first))
+      const moments = runs.flatMap((commands) => firstDeadEnd(id, commands) ?? [])
       expect(moments.length).toBeGreaterThan(0)
       for (const m of moments) expect(await wayFrom(id, m), runTo(m).commands.join("; ")).toBeUndefined()
     })
