@@ -20,6 +20,7 @@ export type {
   Ends,
   Executed,
   KeyOperation,
+  Lock,
   Operation,
   Remove,
   Response,
