@@ -17,16 +17,14 @@ const ratioOf = (name: string, theirs: Time, ours: Time): Case | undefined =>
 /** Only the cases that Porcupine decides count, so that its time limit cannot raise the mean. */
 const counted = (all: ReadonlyArray<Case>): ReadonlyArray<Case> => all.filter(({ isLowerBound }) => !isLowerBound)
 
-export const geometricMean = (name: string, all: ReadonlyArray<Case>): Case | undefined =>
-  counted(all).length === 0 ? undefined : {
-    name,
-    ratio: Math.exp(mean(counted(all).map((one) => Math.log(one.ratio)))),
-    isUpperBound: all.some((one) => one.isUpperBound)
-  }
+const geometricMean = (all: ReadonlyArray<Case>): Omit<Case, "name"> => ({
+  ratio: Math.exp(mean(counted(all).map((one) => Math.log(one.ratio)))),
+  isUpperBound: all.some((one) => one.isUpperBound)
+})
 
 const summary = (all: ReadonlyArray<Case>): ReadonlyArray<string> => {
   const [worst] = counted(all).toSorted((a, b) => a.ratio - b.ratio)
-  return worst === undefined ? ["none", "none"] : [times(geometricMean("", all)!), `${times(worst)} (${worst.name})`]
+  return worst === undefined ? ["none", "none"] : [times(geometricMean(all)), `${times(worst)} (${worst.name})`]
 }
 
 export const tableOf = (results: ReadonlyArray<Result>, sides: ReadonlyArray<Pick<Side, "name">>): Table => {
@@ -46,7 +44,7 @@ export const tableOf = (results: ReadonlyArray<Result>, sides: ReadonlyArray<Pic
       )
       const known = ratios.filter((ratio) => ratio !== undefined)
       columns.push([`${side.name}, ${phase}`, ...cells, ...summary(known)])
-      if (phase === "warm") cases.push(...known.map((one) => ({ ...one, name: `${one.name}, ${side.name}` })))
+      if (phase === "warm") cases.push(...known)
     }
   }
   const [head, ...rows] = columns[0]!.map((_, row) => columns.map((column) => column[row]!))

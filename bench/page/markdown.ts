@@ -64,40 +64,27 @@ export const pageWith = (page: string, sections: Sections, run: Run): string =>
     ])
   )
 
-/** The worst and the best case of all the sections. A section that is not measured could have either. */
+/** The worst and the best ratio of all the sections. A section that is not measured could have either. */
 const extremes = (sections: Sections, run: Run): ReadonlyArray<string> => {
   const cases: Array<Case> = []
-  for (const { headline, name } of sections) {
+  for (const { name } of sections) {
     const outcome = run.outcomes[name]
     if (!isMeasured(outcome)) return ["not measured", "not measured"]
-    const prefix = headline?.setting === undefined ? "" : `${headline.setting}: `
-    cases.push(...outcome.table.cases!.map((one) => ({ ...one, name: prefix + one.name })))
+    cases.push(...outcome.table.cases!)
   }
   cases.sort((a, b) => a.ratio - b.ratio)
-  return [cases[0], cases.at(-1)].map((one) => one === undefined ? "not measured" : `**${times(one)}** (${one.name})`)
-}
-
-const meansText = (sections: Sections, run: Run): string => {
-  const means = sections.map(({ name }) => run.outcomes[name]).filter(isMeasured).flatMap(({ table }) =>
-    table.mean ?? []
-  )
-  return means.length === 0 ? "" : `. Means: ${means.map((one) => `**${times(one)}** ${one.name}`).join(", ")}`
+  return [cases[0], cases.at(-1)].map((one) => one === undefined ? "not measured" : times(one))
 }
 
 export const readmeWith = (readme: string, sections: Sections, run: Run): string => {
   const byRow = Map.groupBy(sections, ({ headline }) => headline?.what)
   const rows = [...byRow].flatMap(([what, shared]) => {
     if (what === undefined) return []
-    const old = readme.split("\n").find((row) => row.startsWith(`| ${what} |`) || row.startsWith(`| ${what}. `))
+    const old = readme.split("\n").find((row) => row.startsWith(`| ${what} |`))
     const isKept = !run.isWhole && !shared.some(({ name }) => isMeasured(run.outcomes[name]))
-    return [
-      isKept && old !== undefined
-        ? old
-        : line([what + meansText(shared, run), shared[0]!.headline!.peer, ...extremes(shared, run)])
-    ]
+    const { by, peer } = shared[0]!.headline!
+    return [isKept && old !== undefined ? old : line([what, peer, by, ...extremes(shared, run)])]
   })
-  return fill(
-    readme,
-    new Map([["headlines", [headText(["Measurement", "Peer", "Worst case", "Best case"]), ...rows].join("\n")]])
-  )
+  const head = headText(["Task", "Compared with", "Measure", "Worst ratio", "Best ratio"])
+  return fill(readme, new Map([["headlines", [head, ...rows].join("\n")]]))
 }

@@ -4,7 +4,6 @@ import type { Tool } from "../../cluster/tools.ts"
 
 /** One row of a comparison. A ratio above 1 favours Lockstep. */
 export interface Case {
-  /** The README shows this name, so it describes the case in a few plain words. */
   readonly name: string
   readonly ratio: number
   /** The peer gave no verdict, so the true ratio is higher. */
@@ -18,8 +17,6 @@ export interface Table {
   readonly rows: ReadonlyArray<ReadonlyArray<string>>
   /** The README has the lowest and the highest of these. */
   readonly cases?: ReadonlyArray<Case>
-  /** The README also has this geometric mean, followed by its name. */
-  readonly mean?: Case | undefined
   /** The versions of libraries that the section has used, such as `Porcupine 1.3.1`. */
   readonly versions?: ReadonlyArray<string>
 }
@@ -28,11 +25,11 @@ export interface Table {
 export interface Headline {
   readonly what: string
   readonly peer: string
-  /** What sets this section apart from the others of its row. It precedes the name of a case. */
-  readonly setting?: string
+  /** The quantity that the ratios compare. */
+  readonly by: string
 }
 
-export const durableWrites: Headline = { what: "Durable writes a second", peer: "etcd" }
+export const durableWrites: Headline = { what: "Writing durably to a cluster", peer: "etcd", by: "writes a second" }
 
 export interface Section {
   /** The name in `--only` and in the page's marker. */

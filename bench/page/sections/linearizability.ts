@@ -73,7 +73,7 @@ const checks = async (
 
 export const linearizability: Section = {
   name: "linearizability",
-  headline: { what: "Linearizability, built-in models, by CPU time", peer: "Porcupine" },
+  headline: { what: "Verifying a history with a built-in model", peer: "Porcupine", by: "CPU time" },
   tools: ["Go"],
   seconds: 70,
   measure: async (quick) => {
@@ -87,10 +87,7 @@ export const linearizability: Section = {
       commands(setup, "53,000 operations on 500 keys", [easy], 0),
       commands(setup, `Porcupine's ${logs.length} test logs`, logs, 1),
       await checks(setup, "100,000 operations on 100 keys", { file: await fileOf(manyKeys), model: "cas" }),
-      {
-        ...await checks(setup, "Porcupine's `c50-ok`, 50 clients", { file: join(built.histories, "kv/c50-ok.txt") }),
-        name: "check: appends, 50 clients"
-      },
+      await checks(setup, "Porcupine's `c50-ok`, 50 clients", { file: join(built.histories, "kv/c50-ok.txt") }),
       await checks(setup, "10,000 operations of 20 clients on one key", { file: await fileOf(hard), model: "cas" })
     ]
     return {

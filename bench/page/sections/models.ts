@@ -12,13 +12,6 @@ import { compareTimes, duration, tableOf } from "./cells.ts"
 import type { Comparison } from "./cells.ts"
 import type { Section } from "./Section.ts"
 
-/** Each model, and its subject for the README. */
-const subjects: Readonly<Record<string, string>> = {
-  "kv-expiry": "expiring keys",
-  "shards-two-clients": "sharding",
-  "bench": "Raft"
-}
-
 const compare = async (name: string): Promise<Comparison> => {
   progress(`the model ${name}`)
   const spec = loadModels().find((model) => model.name === name)!
@@ -29,18 +22,17 @@ const compare = async (name: string): Promise<Comparison> => {
   if (distinct !== tlc.distinct)
     throw new Error(`${name}: the explorer finds ${distinct} states, and TLC ${tlc.distinct}`)
   const walls = { theirs: [tlc.seconds], ours: [ours.wallMs / 1000] }
-  const states = `${grouped(distinct)} states`
-  return { ...compareTimes(`\`${name}\`, ${states}`, walls, duration(seconds)), name: `${subjects[name]}, ${states}` }
+  return compareTimes(`\`${name}\`, ${grouped(distinct)} states`, walls, duration(seconds))
 }
 
 export const models: Section = {
   name: "models",
-  headline: { what: "Exploring Lockstep's models, by wall time", peer: "TLC" },
+  headline: { what: "Model-checking Lockstep", peer: "TLC", by: "wall time" },
   tools: ["Java"],
   seconds: 80,
   measure: async (quick) => {
     const rows: Array<Comparison> = []
-    for (const name of quick ? ["kv-expiry"] : Object.keys(subjects))
+    for (const name of quick ? ["kv-expiry"] : ["kv-expiry", "shards-two-clients", "bench"])
       rows.push(await compare(name))
     const jar = await Effect.runPromise(Effect.provide(projectJar, NodeServices.layer))
     return {

@@ -10,7 +10,7 @@ const beside = (tlcSeconds: number, seconds: number | undefined): string =>
 
 export const protocols: Section = {
   name: "protocols",
-  headline: { what: "Your protocols, by CPU time", peer: "TLC" },
+  headline: { what: "Model-checking your protocol", peer: "TLC", by: "CPU time" },
   tools: ["Java"],
   seconds: 240,
   measure: async (quick) =>

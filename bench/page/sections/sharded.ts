@@ -9,7 +9,7 @@ import type { Section } from "./Section.ts"
 
 export const transactions: Section = {
   name: "transactions",
-  headline: { ...durableWrites, setting: "two groups" },
+  headline: durableWrites,
   tools: ["etcd", "Go"],
   seconds: 70,
   measure: async (quick) => {

@@ -1,10 +1,9 @@
 /** Writes and reads of the key-value store, compared with etcd. */
 import { Cluster } from "../../cluster/Cluster.ts"
 import { compete, sidesOf, warmUp } from "../../cluster/compete.ts"
-import type { Rounds, WarmUp } from "../../cluster/compete.ts"
+import type { Planned, Rounds, WarmUp } from "../../cluster/compete.ts"
 import { etcd, lockstep } from "../../cluster/kinds.ts"
 import { buildLoad } from "../../cluster/load.ts"
-import type { Planned } from "../../cluster/rows.ts"
 import type { Figures } from "../../cluster/sides.ts"
 import { measureSlowDisk } from "../../cluster/slowDisk.ts"
 import { both, compareRates, pick, tableOf } from "./cells.ts"
@@ -57,7 +56,7 @@ export const writes: Section = {
 
 export const slowDisk: Section = {
   name: "slow-disk",
-  headline: { ...durableWrites, setting: "slow disk" },
+  headline: durableWrites,
   tools: ["etcd", "Go", "strace"],
   seconds: 55,
   measure: async (quick) => table("writes", await measureSlowDisk(paceOf(quick)))

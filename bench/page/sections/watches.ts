@@ -41,7 +41,7 @@ export const watchTable = (measured: ReadonlyArray<Rounds>): Table => ({
 
 export const watches: Section = {
   name: "watches",
-  headline: { ...durableWrites, setting: "watchers" },
+  headline: durableWrites,
   tools: ["etcd", "Go"],
   seconds: 80,
   measure: async (quick) => {

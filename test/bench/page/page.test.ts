@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { groups, inWords } from "../../../bench/ownModel/section.ts"
 import { pageWith, readmeWith } from "../../../bench/page/markdown.ts"
 import { plan } from "../../../bench/page/Run.ts"
 import type { Measured, Outcome, Run } from "../../../bench/page/Run.ts"
 import { compareRates, compareTimes, figure, tableOf } from "../../../bench/page/sections/cells.ts"
+import type { Case } from "../../../bench/page/sections/Section.ts"
 import { sections } from "../../../bench/page/allSections.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
 
@@ -27,7 +27,7 @@ const measured: Measured = {
 const here = { machine: "2 cores", fsyncMs: 0.25 }
 const run: Run = { ...here, isWhole: true, outcomes: { a: measured, b: { missing: ["etcd"] }, c: { missing: [] } } }
 const names = ["a", "b", "c", "d"]
-const four = names.map((name) => ({ name, headline: { what: name, peer: "etcd" } }))
+const four = names.map((name) => ({ name, headline: { what: name, peer: "etcd", by: "time" } }))
 const marked = (...blocks: ReadonlyArray<string>): string =>
   blocks.map((name) => `Prose\n<!-- bench: ${name} -->\nan old figure\n<!-- end -->\n`).join("")
 
@@ -50,28 +50,22 @@ describe("the writer", () => {
     expect(pageWith(page, four, run)).toBe(page)
   })
 
-  test("puts the worst and the best case of a section into the README", () => {
+  test("puts the worst and the best ratio of a section into the README", () => {
     const readme = readmeWith(marked("headlines"), four, run)
     expect(readme).toContain(
-      "| a | etcd | **0.25×** (one) | **3.00×** (many) |\n| b | etcd | not measured | not measured |"
+      "| a | etcd | time | 0.25× | 3.00× |\n| b | etcd | time | not measured | not measured |"
     )
-  })
-
-  test("names the means of a row, and keeps them after a run of other sections", () => {
-    const withMean = { ...measured, table: { ...measured.table, mean: { name: "recorded", ratio: 0.5 } } }
-    const readme = readmeWith(marked("headlines"), four, { ...run, outcomes: { a: withMean } })
-    expect(readme).toContain("| a. Means: **0.50×** recorded | etcd |")
-    expect(readmeWith(readme, four, { ...run, isWhole: false, outcomes: {} })).toBe(readme)
   })
 
   test.each(["writes", "slow-disk", "watches", "transactions"])("the headline of writes includes %s", (name) => {
     const rowWith = (outcome: Outcome): string | undefined => {
       const outcomes = { ...Object.fromEntries(sections.map((one) => [one.name, measured])), [name]: outcome }
-      return readmeWith(marked("headlines"), sections, { ...run, outcomes }).match(/^\| Durable writes.*/gm)?.join()
+      return readmeWith(marked("headlines"), sections, { ...run, outcomes }).match(/^\| Writing.*/gm)?.join()
     }
     const slow = { ...measured, table: tableOf([], [compareRates("slow", { theirs: [10], ours: [1] })]) }
-    expect(rowWith(slow)).toMatch(/^[^*]+ \*\*0\.10×\*\* \(([a-z ]+: )?slow\) \| \*\*3\.00×[^|]+\|$/)
-    expect(rowWith({ missing: [] })).toBe("| Durable writes a second | etcd | not measured | not measured |")
+    const subject = "| Writing durably to a cluster | etcd | writes a second |"
+    expect(rowWith(slow)).toBe(`${subject} 0.10× | 3.00× |`)
+    expect(rowWith({ missing: [] })).toBe(`${subject} not measured | not measured |`)
   })
 
   test("keeps the other sections' figures after a partial run, and names that run's machine", () => {
@@ -94,32 +88,35 @@ describe("the writer", () => {
     const page = pageWith(read("docs/reference/benchmarks.md"), sections, whole)
     expect(page.match(/^\| many \|/gm)).toHaveLength(sections.length)
     expect(sections.filter(({ name }) => !page.includes(`Section \`${name}\``))).toEqual([])
-    expect(readmeWith(read("README.md"), sections, whole)).toContain("(many)")
+    expect(readmeWith(read("README.md"), sections, whole)).toContain("| 0.25× | 3.00× |")
   })
 })
 
-test("the README describes its cases in words, and stays under 900 words with the longest ones", () => {
-  const wordsIn = (text: string): number => text.match(/\S+/g)!.length
-  const readme = read("README.md")
-  expect(readme.split("<!--")[1]).not.toContain("`")
-  const page = read("docs/reference/benchmarks.md")
-  const namesOn = (section: string): ReadonlyArray<string> =>
-    page.split(`<!-- bench: ${section} -->`)[1]!.split("<!--")[0]!.match(/(?<=^\| )[^|]+(?= \|)/gm)?.slice(1) ?? []
-  const outcomes = Object.fromEntries(sections.map(({ headline, name: section }) => {
-    // The page names a model with one word, and the README with up to two.
-    const group = groups.find(({ name }) => name === section)
-    const all = group?.cases.map(inWords) ?? namesOn(section).map((x) => x.replace(/^`/, "the "))
-    const isLowerBound = headline?.peer === "Porcupine"
-    const both = all.flatMap((name) => {
-      const length = wordsIn(`${headline?.setting ?? ""} ${name}`)
-      return [length, 1 / length].map((ratio) => ({ name, ratio, isLowerBound }))
+/** The ratios of a table of the page. The README omits the columns of cold checks and of other settings. */
+const publishedCases = (section: string): ReadonlyArray<Case> => {
+  const block = read("docs/reference/benchmarks.md").split(`<!-- bench: ${section} -->`)[1]!.split("<!--")[0]!
+  const [head, , ...rows] = block.match(/^\|.*/gm)!.map((row) => row.split("|").slice(1).map((cell) => cell.trim()))
+  return rows.filter(([name]) => !["geometric mean", "worst case"].includes(name!)).flatMap((cells) =>
+    cells.filter((_, n) => /^ratio$|, warm$/.test(head![n]!)).flatMap((cell) => {
+      const [, bound, ratio] = /^(over |under )?([\d.,]+)×/.exec(cell) ?? []
+      return ratio === undefined ? [] : {
+        name: cells[0]!,
+        ratio: Number(ratio.replaceAll(",", "")),
+        isLowerBound: bound === "over ",
+        isUpperBound: bound === "under "
+      }
     })
-    return [section, {
-      ...measured,
-      table: { ...measured.table, cases: both, mean: group && { name: group.label, ratio: 1 } }
-    }]
-  }))
-  expect(wordsIn(readmeWith(readme, sections, { ...run, outcomes }))).toBeLessThan(900)
+  )
+}
+
+test("the README has the worst and the best ratios of the benchmarks page, and stays under 900 words", () => {
+  const outcomes = Object.fromEntries(
+    sections.filter(({ headline }) => headline !== undefined)
+      .map(({ name }) => [name, { ...measured, table: { ...measured.table, cases: publishedCases(name) } }])
+  )
+  const readme = read("README.md")
+  expect(readmeWith(readme, sections, { ...run, outcomes })).toBe(readme)
+  expect(readme.match(/\S+/g)!.length).toBeLessThan(900)
 })
 
 test("a figure that is no measurement fails its section", () => {
