@@ -32,7 +32,7 @@ export const suiteOf = Effect.fnUntraced(function*(
   const onProgress = (line: string): void => {
     const failed = [...results.values()].filter(({ status }) => status === "failed").length
     options.onProgress(
-      `${results.size} of ${checks.length} done${failed > 0 ? `, ${failed} violated` : ""}; now ${line}`
+      `${results.size} of ${checks.length} checks done${failed > 0 ? `, ${failed} violated` : ""}; running ${line}`
     )
   }
   const threads = new Threads()

@@ -65,14 +65,21 @@ const notRun = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
   const names = (some: ReadonlyArray<string>): string => some.map(layerName).join(", ")
   const parts = [
     names(layers.filter((layer) => !partly.includes(layer))),
-    partly.length === 0 ? "" : `parts of ${names(partly)}`
+    partly.length === 0 ? "" : `further checks of ${names(partly)}`
   ]
   return layers.length === 0 ? [] : paragraph(`Not run: ${parts.filter((part) => part !== "").join("; ")} (see --all).`)
 }
 
+const isClone = import.meta.url.endsWith(".ts")
+
+/** Plain `check` names this command in place of the layers that it omits. */
+const longerChecks = `For more checks, run ${
+  isClone ? "bin/" : ""
+}lockstep check --all, which takes several times as long.`
+
 /** An installed package has no sources to edit. */
-export const nextStep = (isClone: boolean): string =>
-  isClone
+export const nextStep = (hasSources: boolean): string =>
+  hasSources
     ? "Next: run bin/lockstep playground, or edit src/raft/Election.ts and run bin/lockstep explore."
     : "Next: run lockstep playground, where you can edit a rule and run the model checker."
 
@@ -93,8 +100,6 @@ export const summary = (rows: ReadonlyArray<Row>, total: number, isPlain: boolea
     ...missingTlc(rows, noTlc),
     ...afterAnEdit(rows),
     `${tally(rows.filter(({ status }) => status !== "omitted"), " checks")}, in ${seconds(total)}.`,
-    ...notRun(rows),
-    ...isPlain && withStatus(rows, "failed", "undecided", "stopped").length === 0
-      ? [nextStep(import.meta.url.endsWith(".ts"))]
-      : []
+    ...isPlain && withStatus(rows, "stopped").length === 0 ? [longerChecks] : notRun(rows),
+    ...isPlain && withStatus(rows, "failed", "undecided", "stopped").length === 0 ? [nextStep(isClone)] : []
   ].join("\n")

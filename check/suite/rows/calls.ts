@@ -27,7 +27,10 @@ export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, 
     status: "ran",
     found: `${figures}; the other ${twins - compared} are listed exceptions`,
     totals: { calls },
-    shown: [`In ${grouped(calls)} random calls, the rules agreed with their TLA+, apart from declared differences.`]
+    shown: [
+      `In ${grouped(calls)} random calls, the code and its TLA+ specification returned the same results, `
+      + "apart from the differences that docs/check/random-calls.md lists."
+    ]
   }
 }
 

@@ -6,6 +6,7 @@ import { hasStaleLivenessPin, renewCommand } from "../../models/compare/stalePin
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { livenessProperties } from "../../models/raft/Liveness.ts"
 import { aborted } from "./Interrupt.ts"
+import { tlcProgress } from "./progressText.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
@@ -32,7 +33,7 @@ export const progressRow = (
   row("progress", spec.name, Effect.gen(function*() {
     const comparison = yield* compareLiveness(spec, {
       stop: aborted(signal),
-      onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on liveness in ${spec.name}: ${grouped(distinct)} states`))
+      onProgress: ({ distinct }) => Effect.sync(() => onProgress(tlcProgress(`liveness in ${spec.name}`, distinct)))
     })
     const { calm, chaos, complete } = comparison.typescript
     const [fault] = livenessFaults(comparison)

@@ -9,6 +9,7 @@ import { withInstallLine } from "../../models/proof/SolverThread.ts"
 import { amount } from "../../tools/pages/text.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
+import { proofProgress } from "./progressText.ts"
 import { row } from "./Row.ts"
 import type { Check, Outcome } from "./Row.ts"
 
@@ -26,8 +27,10 @@ export const proofRow = (
     Effect.gen(function*() {
       const { onProgress, signal } = options
       const from = of === "code" ? [of] : undefined
+      let step = 0
+      const onQuery = (): void => onProgress(proofProgress(of, ++step))
       const report = yield* Effect.promise(() =>
-        run({ from, workers: solvers, signal, onProgress: (line) => onProgress(`proof: ${line}`) }).catch(
+        run({ from, workers: solvers, signal, onQuery }).catch(
           (error: unknown) => {
             if (error instanceof SolverMissing) return error
             throw error
@@ -49,7 +52,7 @@ export const proofRow = (
         } satisfies Outcome
       }
       const sources = of === "code" ? "the code" : "the specification and the code"
-      const found = `${amount(report.obligations.length, "obligation")}, from ${sources}`
+      const found = `${amount(report.obligations.length, "proof step")} about ${sources}`
       const shown = [...new Set(report.obligations.map(({ group }) => group))]
       return { status: "ran", found, shown } satisfies Outcome
     })

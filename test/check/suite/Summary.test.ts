@@ -31,21 +31,32 @@ test("the summary says how far models were compared, and ends with what did not 
   const others = [model("c", "omitted"), model("d", "omitted", { section: "labs" })]
   const skipped = model("by TLC", "skipped", { section: "traces", found: "no Java" })
   expect(summary([{ ...byTlc, shown: ["LogMatching"] }, counted, skipped, ...others], 3)).toBe(`
-MODEL-CHECKED within bounds
+MODEL-CHECKED within bounds (a model is a small system with few requests and faults)
   No property is violated in any of the 1,234 states of 2 models.
   The properties: LogMatching.
-  The code and its TLA+ specification take the same steps in 1 model. Only their numbers of states
-  and steps were compared in b. The TLA+ model checker TLC ran now on 1. TLC's recorded results,
-  made for today's specification, were used for 1.
+  The code and its TLA+ specification take the same steps in 1 model. In 1 model (b), only the
+  numbers of states and steps were compared. The TLA+ model checker TLC checked the specification of
+  1 model in this run. For 1 model, this run used TLC's recorded results for the same specification.
 
 SKIPPED traces: by TLC did not run: no Java
 
 2 of 3 checks hold, 1 skipped, in 3.0 s.
-Not run: lab-tests; parts of models (see --all).`)
+Not run: lab-tests; further checks of models (see --all).`)
   expect(summary([byTlc], 1)).not.toMatch(/recorded|numbers|Not run|Next/)
 })
 
 const proof = (status, shown) => model("code", status, { section: "proof", shown })
+
+test("a model whose counts were compared is called large only if it is", () => {
+  expect(summary([{ ...counted, totals: { states: 100_001 } }], 1)).toContain("In 1 large model (b), only the numbers")
+})
+
+test("plain check names the command of the longer checks, and the omitted layers only after an interrupt", () => {
+  const rows = [proof("ran", ["rule"]), proof("omitted")]
+  expect(summary(rows, 1, true)).toContain("For more checks, run bin/lockstep check --all")
+  expect(summary(rows, 1, true)).not.toContain("Not run")
+  expect(summary([...rows, model("x", "stopped")], 1, true)).toContain("Not run: further checks of proof")
+})
 
 test("a theorem is listed only if the proof holds and had its obligations", () => {
   const text = summary([proof("ran", ["rule", "migration"])], 1)
@@ -91,7 +102,7 @@ If you have edited a rule, \`lockstep explore\` searches all models for a run th
 
 test("the rows of conformance count neither as a model nor as a validation against the specification", () => {
   const rows = ["models", "traces"].map((section) => model("conformance", "ran", { section }))
-  expect(summary(rows, 1)).toMatch(/bounds\n  conformance: found\.\n\nTESTED\n  traces: 1 check passed\.\n/)
+  expect(summary(rows, 1)).toMatch(/faults\)\n  conformance: found\.\n\nTESTED\n  traces: 1 check passed\.\n/)
   expect(summary([byTlc, ...rows], 1)).toContain("1,000 states of 1 model.")
 })
 
@@ -122,7 +133,7 @@ test("a large model counts as model-checked, and only once if TLC has checked it
   expect(text).toContain("2,000 states of 2 models")
   expect(text).toContain("same steps in 1 model.")
   expect(text).not.toContain("TESTED")
-  expect(summary([large("huge")], 1)).toMatch(/properties\.\n {2}Only the code was explored in huge\.\n/)
+  expect(summary([large("huge")], 1)).toMatch(/properties\.\n {2}In 1 model \(huge\), only the code was explored\.\n/)
 })
 
 test("a run without TLC says why, once", () => {

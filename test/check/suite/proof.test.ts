@@ -43,6 +43,19 @@ test.each([current, stale])("the proof runs with the pin $shards.inputs", async 
   expect(await outcome(pin, { ...open, verdict: "refuted" })).toMatchObject({ status: "failed" })
 })
 
+test("the progress counts the proof's steps, and names none", async () => {
+  const lines: Array<string> = []
+  const onProgress = (line: string) => void lines.push(line)
+  const options = { deep: false, requireTlc: false, seed: 1, signal: new AbortController().signal, onProgress }
+  const run = async ({ onQuery }) => {
+    onQuery(lemma, "")
+    onQuery(lemma, "")
+    return proved
+  }
+  await Effect.runPromise(proofRow("code", options, 1, current, run).run)
+  expect(lines).toEqual([1, 2].map((step) => expect.stringMatching(`^the proof: step ${step} of about [\\d,]+$`)))
+})
+
 test("without Z3, the row is skipped only if the proof's inputs are unchanged and it is not required", async () => {
   const found = expect.stringContaining("npm install")
   expect(await outcome(current, new SolverMissing())).toMatchObject({ status: "skipped", found })
