@@ -424,15 +424,6 @@ Several servers are removed in one change.${membership}`,
 The command forces the group to a single voter. It changes the log in the data directory, so stop the
 server first. Exit code 2 means that nothing changed. See docs/run/members.md.`,
 
-  "admin convert": `
-An old shard converts by itself when a request first needs it. This command converts the remaining
-shards now, and is idempotent. See docs/run/upgrade.md.
-
-Exit codes:
-  0  every shard is converted
-  2  a server is unreachable, and nothing has changed
-  3  the listed shards remain after 20 s without progress: bring their group back, and repeat`,
-
   restore: `
 A truncated or corrupt file creates nothing. --check needs neither --cluster nor --data, and
 docs/run/backup.md has its exit codes.

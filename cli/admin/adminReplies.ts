@@ -7,7 +7,6 @@ import * as Schema from "effect/Schema"
 import { checkJson } from "../../check/tools/support/checkJson.ts"
 import type { Mismatch } from "../../check/tools/support/checkJson.ts"
 import type { ServerStatus } from "../../src/shell/admin/AwaitingAdmission.ts"
-import type { ConversionStatus } from "../../src/shell/admin/ConvertHttp.ts"
 import type { Answered } from "../../src/shell/admin/MembersHttp.ts"
 import type { ShardedStatus } from "../../src/shell/admin/ShardedHttp.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
@@ -117,11 +116,6 @@ export const controllerReply: ReplyDecoder<Outcome> = decoder(Schema.Union([
   Schema.Struct({ type: Schema.Literal("notLeader") }),
   Schema.Struct({ type: Schema.Literals(["refused", "notDone", "unknown"]), reason: Schema.String })
 ]))
-
-/** `GET /convert` and `POST /convert`. */
-export const conversionReply: ReplyDecoder<ConversionStatus> = decoder(
-  Schema.Struct({ converted: Numbers, trouble: Schema.optionalKey(Schema.String) })
-)
 
 /** The last index that a server's snapshot covers, or that of each of its groups. */
 export type Snapshots = { readonly index: number; readonly snapshotError?: string } | {

@@ -31,7 +31,7 @@ import {
 import type { Shown } from "./status.ts"
 
 /** `1-3, 7`. */
-export const ranges = (shards: ReadonlyArray<Shard>): string => {
+const ranges = (shards: ReadonlyArray<Shard>): string => {
   const found: Array<[Shard, Shard]> = []
   for (const s of shards) {
     const last = found.at(-1)

@@ -12,7 +12,6 @@ import { meant } from "../../src/shell/admin/MembershipPlan.ts"
 import { clusterFlag } from "../common/clusterFlag.ts"
 import { alone } from "../admin/aloneCommand.ts"
 import { backup } from "../admin/backupCommand.ts"
-import { convert } from "../admin/convertCommand.ts"
 import { badInput, violated } from "../common/Ending.ts"
 import { findPlaces, findServers, findShardedServers } from "../admin/discovery.ts"
 import { askAll, defaultReplyTimeoutMs, ReplyTimeout } from "../admin/adminHttp.ts"
@@ -169,4 +168,4 @@ const config = Command.make("config", { cluster, json, num }, ({ num, ...flags }
     yield* result(flags.json, found, configText(found))
   })).pipe(Command.withDescription("Show the assignment of shards to groups"))
 
-export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config, convert]))
+export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config]))

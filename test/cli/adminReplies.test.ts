@@ -80,7 +80,6 @@ test.for<readonly [code: number, body: unknown, reason: string]>([
 
 test.for<readonly [args: string, replies: Replies, code: number, line: string]>([
   ["snapshot", { "/snapshot": {} }, 1, "s1: unreachable: unexpected reply to POST /snapshot: "],
-  ["convert", { "/convert": {} }, 2, "s1: unexpected reply to GET /convert: converted: Missing key"],
   ["join 1", { "/wish": { type: "done" } }, 3, "outcome unknown: s1: unexpected reply to POST /wish: config: Missing"],
   // The request may have had an effect, so it must not be repeated.
   ["join 1", { "/wish": { type: "queued" } }, 3, "outcome unknown: s1: unexpected reply to POST /wish: "],

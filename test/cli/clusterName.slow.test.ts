@@ -48,7 +48,7 @@ test.for([false, true])(
       ...["status", "snapshot", "transfer", "remove s1", `backup ${backupFileOf(cluster)}`].map((rest) =>
         `admin ${rest}`
       ),
-      ...isSharded ? ["admin leave 1", "admin config", "admin convert"] : []
+      ...isSharded ? ["admin leave 1", "admin config"] : []
     ]
     for (const command of commands) {
       expect(await run(...command.split(" "), ...fileOf("s2")), command)

@@ -173,7 +173,7 @@ describe.skipIf(!hasOpenssl)("with the certificates that the manual creates", ()
     const { ca } = made.of("s1")
     const foreign = { ...certificates(["admin/OU=administrator"])["admin/OU=administrator"], ca }
     for (const caller of [{ ca }, made.of("plain"), foreign]) expect(await allowed(server, caller)).toEqual(open)
-    const reading = [...open, "GET /status", "GET /config", "GET /config/:num", "GET /convert"]
+    const reading = [...open, "GET /status", "GET /config", "GET /config/:num"]
     for (const name of ["reader", "app", "s2"]) {
       expect(await allowed(server, made.of(name)), name).toEqual(server.routes.filter((one) => reading.includes(one)))
     }

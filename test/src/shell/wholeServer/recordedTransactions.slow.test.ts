@@ -1,12 +1,12 @@
-// Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, whether requests or
-// the operator convert the shards to intents. Method: today's servers on what recordTransactions.ts recorded.
+// Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, and each shard
+// converts to intents by itself. Method: today's servers on what recordTransactions.ts recorded.
 import { dirname } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { lockstep } from "../../../support/Program.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
-import { convert, convertedShards, layout, redisAt, valuesIn } from "./sharded.ts"
+import { convertedShards, layout, redisAt, valuesIn } from "./sharded.ts"
 import { backup, type Interrupted, isCommitted, transactions, ttl, unpack } from "./recordedTransactions.ts"
 
 const restore = (cluster: ServedCluster): void => {
@@ -34,13 +34,12 @@ describe.each([
   ["data directories with SQLite storage", "sqlite", unpack],
   ["a backup", "file", restore]
 ])("half-done transactions in %s are whole", (_, storage, install) => {
-  test.each(["requests", "admin convert"])("after a conversion by %s", async (converter) => {
+  test("after requests have converted the shards", async () => {
     const cluster = await ServedCluster.make({ ...layout, storage })
     onTestFinished(() => cluster.remove())
     install(cluster, storage)
     cluster.start()
     expect(await convertedShards(cluster)).toEqual([])
-    if (converter === "admin convert") await convert(cluster)
 
     const ask = await redisAt(cluster, "s1")
     const all = Object.values(transactions).flat()

@@ -1,9 +1,8 @@
 /** A `ServedCluster` with four shards in two groups, and Redis connections to it. */
 import * as Effect from "effect/Effect"
-import assert from "node:assert/strict"
 import { once } from "node:events"
 import * as net from "node:net"
-import type { ConversionStatus } from "../../../../src/shell/admin/ConvertHttp.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { ShardAdmin } from "../../../../check/runs/nemesis/ShardAdmin.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { type Ask, askBy } from "../resp/redis/Redis.ts"
@@ -49,18 +48,18 @@ export const valuesIn = (reply: string): ReadonlyArray<string | null> => {
   return [...reply.matchAll(/\$(?:-1|\d+\r\n(.*))\r\n/g)].map(([, value]) => value ?? null)
 }
 
-/** Waits until all servers answer, and returns the shards that some server knows to be converted to intents. */
+/** The shards that are converted to intents: only those have a version. Reading it converts nothing. */
 export const convertedShards = async (cluster: ServedCluster): Promise<ReadonlyArray<number>> => {
-  await until("all servers", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every(Boolean))
-  const replies = await Promise.all(all.map((id) => fetch(`http://${cluster.ports[id]!.http}/convert`)))
-  const statuses = await Promise.all(replies.map((reply) => reply.json() as Promise<ConversionStatus>))
-  return [...new Set(statuses.flatMap(({ converted }) => converted))].toSorted((a, b) => a - b)
-}
-
-/** Runs `lockstep admin convert`, and again while a busy machine leaves it undecided. */
-export const convert = async (cluster: ServedCluster): Promise<void> => {
-  const { code, stderr } = await cluster.admin("convert")
-  if (code === 3) return convert(cluster)
-  assert.equal(code, 0, stderr)
-  assert.deepEqual(await convertedShards(cluster), [1, 2, 3, 4])
+  const connections = await Promise.all(all.map((id) => redisAt(cluster, id)))
+  const converted: Array<number> = []
+  for (let shard = 1; shard <= shards; shard++) {
+    const read = ["LOCKSTEP.READ", "version", keyInShard(shard, shards, "probe")]
+    await until(`the version of shard ${shard}`, async () => {
+      const replies = await Promise.all(connections.map((ask) => ask(read)))
+      const reply = replies.find((one) => one.startsWith("$"))
+      if (reply !== undefined && valuesIn(reply)[0] !== null) converted.push(shard)
+      return reply !== undefined
+    })
+  }
+  return converted
 }
