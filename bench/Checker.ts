@@ -14,11 +14,6 @@ export interface Request {
   /** The budget of one check. */
   readonly timeoutMs: number
   readonly bytes: number
-  /** Porcupine stops at the first bad key unless it is asked for all. */
-  readonly all?: boolean
-  /** Of us: check on two threads; explain, with a minimal core for each bad key. */
-  readonly twoThreads?: boolean
-  readonly cores?: boolean
 }
 
 /** What it answers; times are means of the batch. */
@@ -27,14 +22,10 @@ export interface Answer {
   readonly verdict: "ok" | "illegal" | "time" | "memory" | "crashed"
   /** The bad keys, of a checker that names them. */
   readonly bad?: ReadonlyArray<string>
-  /** The sizes of the minimal cores that were asked for. */
-  readonly cores?: ReadonlyArray<number>
   readonly checks: number
   /** User and system time of the process, garbage collection included. */
   readonly cpuMs: number
   readonly wallMs: number
-  /** The most memory that the process has had in use so far. */
-  readonly rssMb: number
 }
 
 export const isDecided = ({ verdict }: Pick<Answer, "verdict">): boolean => verdict === "ok" || verdict === "illegal"
@@ -56,7 +47,7 @@ export class Checker {
       child.once("exit", () => {
         const wallMs = performance.now() - start
         // The answer may come just before the end, and be read after it.
-        setTimeout(() => resolve({ verdict: "crashed", checks: 1, cpuMs: wallMs, wallMs, rssMb: NaN }), 200)
+        setTimeout(() => resolve({ verdict: "crashed", checks: 1, cpuMs: wallMs, wallMs }), 200)
       })
     })
     child.stdin!.write(`${JSON.stringify(request)}\n`)
@@ -78,35 +69,4 @@ export class Checker {
     child.stdin.on("error", () => {})
     return { child, lines: createInterface({ input: child.stdout }) }
   }
-}
-
-/** A checker and what it is asked. */
-export interface Side {
-  readonly checker: Checker
-  readonly request: Request
-}
-
-/** How many times as long the first batch is, in which a side warms up. */
-const WARM = 10
-
-/**
- * The best of several batches of each side (least CPU, least wall), the sides taking turns. The first batch is for warming
- * up, and counts only where it took so long that warmth doesn't matter. No side goes on for much more than 2 s, or after
- * it found no answer.
- */
-export const compare = async (sides: ReadonlyArray<Side>): Promise<ReadonlyArray<Answer>> => {
-  const runs = sides.map((side) => ({ ...side, spentMs: 0, best: undefined as Answer | undefined }))
-  for (let round = 0; round <= 5; round++) {
-    for (const run of runs) {
-      if (run.best !== undefined && (run.spentMs > 2000 || !isDecided(run.best))) continue
-      const isFirst = round === 0
-      const { batchMs } = run.request
-      const answer = await run.checker.ask({ ...run.request, batchMs: isFirst ? WARM * batchMs : batchMs })
-      if (!isFirst) run.spentMs += answer.wallMs * answer.checks
-      if (isFirst && isDecided(answer) && answer.wallMs < 500) continue
-      const { cpuMs = Infinity, wallMs = Infinity } = run.best ?? {}
-      run.best = { ...answer, cpuMs: Math.min(answer.cpuMs, cpuMs), wallMs: Math.min(answer.wallMs, wallMs) }
-    }
-  }
-  return runs.map((run) => run.best!)
 }

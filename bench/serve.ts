@@ -3,7 +3,7 @@ import { createInterface } from "node:readline"
 import { isDecided } from "./Checker.ts"
 import type { Answer, Request } from "./Checker.ts"
 
-export type Check = (request: Request) => Promise<Pick<Answer, "verdict" | "bad" | "cores">>
+export type Check = (request: Request) => Promise<Pick<Answer, "verdict" | "bad">>
 
 const answer = async (check: Check, request: Request): Promise<Answer> => {
   const cpu = process.cpuUsage()
@@ -16,8 +16,7 @@ const answer = async (check: Check, request: Request): Promise<Answer> => {
     ...found,
     checks,
     cpuMs: (user + system) / 1000 / checks,
-    wallMs: (performance.now() - start) / checks,
-    rssMb: (process.resourceUsage().maxRSS * 1024) / 1e6
+    wallMs: (performance.now() - start) / checks
   }
 }
 

@@ -28,8 +28,6 @@ export interface Metrics {
   readonly led: number
   /** How often it has synced its log. */
   readonly syncs: number
-  /** Goes up with each election. */
-  readonly elections: number
   /** Index of the last entry that it has applied. */
   readonly applied: number
 }
@@ -112,7 +110,6 @@ export class Cluster implements AsyncDisposable {
       leads: read(metrics.leads),
       led: read(metrics.led),
       syncs: read(metrics.syncs),
-      elections: read(metrics.elections),
       applied: read(metrics.applied)
     }
   }

@@ -8,11 +8,3 @@ export interface Pace {
   /** A factor on the length of each warm-up. */
   readonly warmUp: number
 }
-
-/** The pace of `just bench-cluster`. */
-export const thorough = ({ rounds, seconds }: Pick<Pace, "rounds" | "seconds">): Pace => ({
-  rounds,
-  seconds,
-  leadIn: 1,
-  warmUp: 1
-})

@@ -2,13 +2,17 @@
 import type { Cluster } from "./Cluster.ts"
 import { progress } from "./commandLine.ts"
 import type { Pace } from "./Pace.ts"
-import type { Planned } from "./rows.ts"
 import { measure } from "./sides.ts"
 import type { Figures, Side, Workload } from "./sides.ts"
 
 export interface Sides {
   readonly theirs: Side
   readonly ours: Side
+}
+
+/** A workload with the name of its row. */
+export interface Planned extends Workload {
+  readonly row: string
 }
 
 /** The figures of each round of one row. */

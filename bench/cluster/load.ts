@@ -3,7 +3,6 @@ import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { buildGo } from "./buildGo.ts"
 import { endWithUs } from "./leftovers.ts"
-import type { ReadMode } from "../../src/client/ReadMode.ts"
 
 /** What it prints; load/main.go says what each is. */
 export interface LoadResult {
@@ -31,8 +30,6 @@ export interface Load {
   readonly count?: number
   /** Of 100 operations; the others write. */
   readonly reads?: number
-  /** In which clients with sessions read. */
-  readonly mode?: ReadMode
   /** A write is of two keys at one moment: of the same shard, or of two, of so many. Not with sessions. */
   readonly pairs?: { readonly second: "same" | "other"; readonly shards: number }
 }
@@ -45,12 +42,12 @@ export const buildLoad = (): Promise<string> =>
 
 export const runLoad = async (
   program: string,
-  { clients, connections, count, leadIn = 1, mode = "linearizable", pairs, protocol, reads = 0, seconds, servers }: Load
+  { clients, connections, count, leadIn = 1, pairs, protocol, reads = 0, seconds, servers }: Load
 ): Promise<LoadResult> => {
   const running = execute(program, [
     protocol,
     ...["--servers", servers.join(), "--clients", String(clients), "--connections", String(connections)],
-    ...["--reads", String(reads), "--mode", mode],
+    ...["--reads", String(reads)],
     ...pairs === undefined ? [] : ["--second", pairs.second, "--shards", String(pairs.shards)],
     ...["--warm", `${leadIn}s`, "--time", `${seconds}s`, ...count === undefined ? [] : ["--count", String(count)]]
   ])

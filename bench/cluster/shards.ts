@@ -1,43 +1,24 @@
 /**
- * Benchmark of the costs and gains of sharding on this machine: `just bench-cluster --shards`.
+ * Benchmark of the costs and gains of sharding on this machine.
  *
  * The server processes share the cores with each other and with the load. So several groups cannot write more than one
- * group that uses all cores, and a migration takes CPU time from other work. The table shows who used how much.
+ * group that uses all cores, and a migration takes CPU time from other work.
  */
 import * as Effect from "effect/Effect"
-import * as Option from "effect/Option"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
-import { cpus, tmpdir } from "node:os"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import type { Shard } from "../../src/shards/Configs.ts"
 import { holderOf } from "../../src/shards/Configs.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
-import { table } from "../../check/tools/pages/text.ts"
-import { grouped } from "../../check/tools/support/figures.ts"
 import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 import type { ShardedProcesses, SharedOptions } from "../../check/runs/nemesis/ShardedProcesses.ts"
 import type * as Library from "../../entries/client.ts"
 import { entryIn } from "../entryIn.ts"
-import { progress, thisMachine } from "./commandLine.ts"
+import { progress } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { fill, largeValue, Writers } from "./ShardedWriters.ts"
-
-export interface ShardsAsked {
-  /** Megabytes of the shards that move. */
-  readonly sizes: ReadonlyArray<number>
-  /** Of each measurement. */
-  readonly seconds: number
-  readonly json: boolean
-}
-
-interface Result {
-  readonly row: string
-  readonly found: string
-  readonly goal: string
-  /** `undefined`: there is no goal. */
-  readonly met?: boolean
-}
 
 const shards = 12
 
@@ -98,25 +79,11 @@ const move = Effect.fnUntraced(function*({ administrator }: ShardedProcesses) {
   return [from, performance.now()] as const
 })
 
-/** Processor time so far, in milliseconds, of the servers and of this process. As Linux tells it, in ticks of 10 ms. */
-const used = ({ servers }: ShardedProcesses) => {
-  const ticks = [...servers.values()].map(({ pid }) => {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8")
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ")
-    return Number(fields[11]) + Number(fields[12])
-  })
-  const { system, user } = process.cpuUsage()
-  return { servers: 10 * ticks.reduce((sum, n) => sum + n, 0), load: (system + user) / 1000 }
-}
-
 const three = ["s1", "s2", "s3"]
 
 interface GroupRate {
   readonly groups: number
   readonly perSecond: number
-  /** The cores that the servers use, and those that the load uses. */
-  readonly servers: number
-  readonly load: number
 }
 
 /** Writes per second with 1, 2 and 4 groups that all have the same three processes. `warmUp` is that of a `Pace`. */
@@ -132,57 +99,16 @@ export const groupRates = (seconds: number, warmUp: number): Effect.Effect<Reado
       progress(`${groups.length} groups`)
       // V8 compiles what runs often while it runs.
       yield* Effect.sleep(warmUp * (groups.length === 1 ? 10_000 : 2_000))
-      const [from, before] = [performance.now(), used(one)]
+      const from = performance.now()
       yield* Effect.sleep(1000 * seconds)
-      const [to, after] = [performance.now(), used(one)]
-      const cores = (of: "servers" | "load") => (after[of] - before[of]) / (to - from)
-      rates.push({
-        groups: groups.length,
-        perSecond: writers.rate(from, to),
-        servers: cores("servers"),
-        load: cores("load")
-      })
+      rates.push({ groups: groups.length, perSecond: writers.rate(from, performance.now()) })
     }
     return rates
   }).pipe(Effect.scoped)
 
-const groupRow = ({ groups, load, perSecond, servers }: GroupRate): Result => ({
-  row: `writes/s, 64 clients, ${groups} ${groups === 1 ? "group" : "groups"}`,
-  found: `${grouped(perSecond)}; of ${cpus().length} cores the servers use ${servers.toFixed(2)}, the load ${
-    load.toFixed(2)
-  }`,
-  goal: "-"
-})
-
-/** Writes per second to shards that stay, before another one moves and while it does. */
-const elsewhereRow = (megabytes: number, seconds: number) =>
-  Effect.gen(function*() {
-    const one = yield* clusterWith(megabytes, { 1: three, 2: three })
-    const writers = yield* Writers.start(one.client, 8, keysIn(staying, 1_000))
-    progress(`${megabytes} MB move, and other shards are written to`)
-    yield* Effect.sleep(5_000)
-    const rounds: Array<{ readonly before: number; readonly meanwhile: number; readonly ratio: number }> = []
-    for (let round = 0; round < 3; round++) {
-      const start = performance.now()
-      yield* Effect.sleep(1000 * seconds)
-      const [from, to] = yield* move(one)
-      const [before, meanwhile] = [writers.rate(start, from), writers.rate(from, to)]
-      rounds.push({ before, meanwhile, ratio: meanwhile / before })
-    }
-    const { before, meanwhile, ratio } = rounds.toSorted((a, b) => a.ratio - b.ratio)[1]!
-    return {
-      row: `writes/s elsewhere while ${megabytes} MB move`,
-      found: `${grouped(meanwhile)}, ${grouped(before)} before: ${(100 * ratio).toFixed(0)} %`,
-      goal: ">= 90 %",
-      met: ratio >= 0.9
-    } satisfies Result
-  }).pipe(Effect.scoped)
-
 interface Pause {
-  readonly megabytes: number
-  /** Milliseconds that the longest write to the shard took when another group took over, and before, while the shard was copied. */
+  /** Milliseconds that the longest write to the shard took when another group took over. */
   readonly pause: number
-  readonly copied: number
   /** Of the whole move. */
   readonly whole: number
   /** Of a move of the same shard without any client. */
@@ -215,9 +141,7 @@ export const pauseOf = (megabytes: number, checkout?: string): Effect.Effect<Pau
       const [from, to] = yield* move(one)
       const frozen = Math.max(from, to - handover)
       moves.push({
-        megabytes,
         pause: writers.longest(frozen, to),
-        copied: writers.longest(from, frozen),
         whole: to - from,
         idle
       })
@@ -225,58 +149,3 @@ export const pauseOf = (megabytes: number, checkout?: string): Effect.Effect<Pau
     }
     return moves.toSorted((a, b) => a.pause - b.pause)[Math.floor(moves.length / 2)]!
   }).pipe(Effect.scoped)
-
-/** The pause of larger shards is at most so many times that of the smallest, or so many milliseconds, which other causes have, too. */
-const mostGrowth = 2
-const unnoticed = 100
-
-const pauseRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
-  pauses.map(({ copied, megabytes, pause, whole }, n) => {
-    const found = `${pause.toFixed(0)} ms; ${copied.toFixed(0)} ms while it was copied; the move took ${
-      (whole / 1000).toFixed(1)
-    } s`
-    const row = { row: `pause of a shard of ${megabytes} MB`, found }
-    const most = Math.max(unnoticed, mostGrowth * pauses[0]!.pause)
-    return n === 0 ? { ...row, goal: "-" } : { ...row, goal: `<= ${most.toFixed(0)} ms`, met: pause <= most }
-  })
-
-/** The goal for an idle cluster: 1 GB in 46 s. A smaller shard than `fromMegabytes` measures mostly the fixed costs. */
-const idleGoal = { megabytesPerSecond: 22, fromMegabytes: 100 }
-
-const idleRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
-  pauses.map(({ idle, megabytes }) => {
-    const rate = 1000 * megabytes / idle
-    const found = `${(idle / 1000).toFixed(1)} s, ${rate.toFixed(0)} MB/s`
-    const row = { row: `move of ${megabytes} MB on an idle cluster`, found }
-    if (megabytes < idleGoal.fromMegabytes) return { ...row, goal: "-" }
-    return { ...row, goal: `>= ${idleGoal.megabytesPerSecond} MB/s`, met: rate >= idleGoal.megabytesPerSecond }
-  })
-
-/** Milliseconds that all of it may take; what hasn't been measured by then is missing. */
-const longestRun = 900_000
-
-/** Whether all goals are met. */
-export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promise<boolean> => {
-  const all: Array<Result> = []
-  const pauses: Array<Pause> = []
-  const work = Effect.gen(function*() {
-    all.push(...(yield* groupRates(seconds, 1)).map(groupRow))
-    all.push(yield* elsewhereRow(sizes[Math.floor(sizes.length / 2)]!, seconds))
-    for (const megabytes of sizes) pauses.push(yield* pauseOf(megabytes))
-  })
-  const ended = await Effect.runPromise(Effect.timeoutOption(work, longestRun))
-  progress("")
-  all.push(...pauseRows(pauses), ...idleRows(pauses))
-  if (Option.isNone(ended))
-    all.push({ row: "the rest", found: `not measured within ${longestRun / 1000} s`, goal: "all of it", met: false })
-  const machine = thisMachine()
-  const verdict = ({ met }: Result) => met === undefined ? "" : met ? "met" : "NOT MET"
-  console.log(
-    json
-      ? JSON.stringify({ machine, seconds, rows: all, pauses })
-      : `${
-        table(["shards", "", "goal", ""], all.map((one) => [one.row, one.found, one.goal, verdict(one)]))
-      }\n\n${machine}; medians of up to 3 moves`
-  )
-  return all.every(({ met = true }) => met)
-}

@@ -1,21 +1,20 @@
-/** Benchmark of writes while strace delays each fsync of each server: `just bench-cluster --slow-disk`. */
+/** Benchmark of writes while strace delays each fsync of each server. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { Cluster } from "./Cluster.ts"
 import type { Kind, Member } from "./Cluster.ts"
 import { compete, sidesOf, warmUp } from "./compete.ts"
-import type { Rounds } from "./compete.ts"
+import type { Planned, Rounds } from "./compete.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
 import type { Pace } from "./Pace.ts"
-import type { Planned } from "./rows.ts"
 import type { Figures } from "./sides.ts"
 import { versionOf } from "./tools.ts"
 
 export const DELAY_MS = 5
 
-const one: Planned = { row: "1 client", clients: 1, spread: false, times: 1 }
-const many: Planned = { row: "64 clients", clients: 64, spread: false, times: 2 }
+const one: Planned = { row: "1 client", clients: 1, spread: false }
+const many: Planned = { row: "64 clients", clients: 64, spread: false }
 
 const traceFile = (folder: string, { id }: Member): string => join(folder, `${id}.strace`)
 

@@ -1,5 +1,5 @@
 /**
- * Benchmark of atomic two-key writes, as ratios to one-key writes, beside etcd: `just bench-cluster --transactions`.
+ * Benchmark of one-key and atomic two-key writes, beside etcd.
  *
  * Plain Redis clients send `MSET` to a sharded cluster of two groups on the same three servers: with two keys of one
  * shard, and with one key of each group. etcd gets a `Txn` with two puts. Clients use all servers equally. The rows are
@@ -9,28 +9,15 @@ import * as Effect from "effect/Effect"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { table } from "../../check/tools/pages/text.ts"
 import { execFileSync } from "../../check/tools/support/childProcess.ts"
-import { grouped } from "../../check/tools/support/figures.ts"
 import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
-import { median } from "../../check/tools/support/statistics.ts"
 import { Cluster } from "./Cluster.ts"
-import { progress, thisMachine } from "./commandLine.ts"
+import { progress } from "./commandLine.ts"
 import { etcd, lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { buildLoad, runLoad } from "./load.ts"
 import type { Load, LoadResult } from "./load.ts"
-import { thorough } from "./Pace.ts"
 import type { Pace } from "./Pace.ts"
-
-export interface TransactionsAsked {
-  readonly rounds: number
-  /** Of each measurement. */
-  readonly seconds: number
-  readonly json: boolean
-  /** etcd's. */
-  readonly version: string
-}
 
 const shards = 2
 const servers = ["s1", "s2", "s3"]
@@ -80,13 +67,8 @@ interface Row {
   readonly side: string
   readonly written: string
   readonly clients: number
-  readonly perSecond: number
   /** The writes a second of each round. */
   readonly rates: ReadonlyArray<number>
-  /** To writes of one key by the same side and as many clients. */
-  readonly ratio: number
-  readonly p50Ms: number
-  readonly p99Ms: number
 }
 
 export const measureTransactions = (
@@ -125,41 +107,8 @@ export const measureTransactions = (
           runs[n]!.push(result)
         }
       }
-      const ratesOf = (n: number) => runs[n]!.map(({ ops, seconds }) => ops / seconds)
-      const rateOf = (n: number) => median(ratesOf(n))
-      for (const [n, { side, written }] of kinds.entries()) {
-        const single = kinds.findIndex((kind) => kind.side === side)
-        const of = (name: "p50Ms" | "p99Ms") => median(runs[n]!.map((result) => result[name]))
-        rows.push({
-          side,
-          written,
-          clients,
-          perSecond: rateOf(n),
-          rates: ratesOf(n),
-          ratio: rateOf(n) / rateOf(single),
-          p50Ms: of("p50Ms"),
-          p99Ms: of("p99Ms")
-        })
-      }
+      for (const [n, { side, written }] of kinds.entries())
+        rows.push({ side, written, clients, rates: runs[n]!.map(({ ops, seconds }) => ops / seconds) })
     }
     return rows
   }).pipe(Effect.scoped)
-
-/** There is no goal to be missed. */
-export const benchTransactions = async (asked: TransactionsAsked): Promise<boolean> => {
-  const { json, rounds, seconds, version } = asked
-  const rows = await Effect.runPromise(measureTransactions(thorough(asked)))
-  progress("")
-  const machine = `${thisMachine()}, etcd ${version}`
-  const cells = rows.map((
-    { clients, p50Ms, p99Ms, perSecond, ratio, side, written }
-  ) => [String(clients), side, written, grouped(perSecond), ratio.toFixed(2), p50Ms.toFixed(1), p99Ms.toFixed(1)])
-  console.log(
-    json
-      ? JSON.stringify({ machine, rounds, seconds, rows })
-      : `${
-        table(["clients", "", "a write", "writes/s", "of single ones", "p50 ms", "p99 ms"], cells)
-      }\n\n${machine}; medians of ${rounds} × ${seconds} s`
-  )
-  return true
-}

@@ -1,28 +1,23 @@
 /**
- * Benchmark of watches beside etcd: `just bench-cluster --watch`. docs/reference/benchmarks.md has the method. Writers
+ * Benchmark of watches beside etcd. docs/reference/benchmarks.md has the method. Writers
  * share one connection to the leader, and each watcher has a connection of its own, on both sides.
  */
-import { grouped } from "../../check/tools/support/figures.ts"
-import { median } from "../../check/tools/support/statistics.ts"
-import { columns } from "../columns.ts"
 import { Cluster } from "./Cluster.ts"
 import type { Member } from "./Cluster.ts"
-import { progress, thisMachine } from "./commandLine.ts"
+import { progress } from "./commandLine.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
-import { thorough } from "./Pace.ts"
 import type { Pace } from "./Pace.ts"
 import { runWatchLoad } from "./watchLoad.ts"
-import type { WatchLoad } from "./watchLoad.ts"
+import type { WatchLoad, WatchResult } from "./watchLoad.ts"
 
 interface Plan extends Pick<WatchLoad, "clients" | "lone" | "own" | "watchers"> {
   readonly row: string
   /** The server of the watchers. Absent: they spread over all servers. */
-  readonly on?: "leader" | "follower"
+  readonly on?: "follower"
 }
 
-const leader: Plan = { row: "on the leader", clients: 1, watchers: 1, lone: true, on: "leader" }
-export const follower: Plan = { ...leader, row: "on a follower", on: "follower" }
+export const follower: Plan = { row: "on a follower", clients: 1, watchers: 1, lone: true, on: "follower" }
 const none: Plan = { row: "none", clients: 64, watchers: 0 }
 export const own: Plan = { row: "1,000, a prefix each", clients: 64, watchers: 1000, own: true }
 export const shared: Plan = { row: "1,000, one prefix", clients: 64, watchers: 1000 }
@@ -34,94 +29,22 @@ const warmUp: ReadonlyArray<readonly [Plan, number]> = [
   [{ ...shared, clients: 1, watchers: 3 }, 5]
 ]
 
-const figureNames = [
-  "perSecond",
-  "p99Ms",
-  "serversCpuUs",
-  "cpuUs",
-  "ackP50Ms",
-  "ackP99Ms",
-  "startP50Ms",
-  "startP99Ms",
-  "catchUpMs",
-  "delivered"
-] as const
-
-/** Those of `WatchResult`, and the CPU time of all servers for each write. */
-export type WatchFigures = Readonly<Record<typeof figureNames[number], number>>
-
-interface WatchRow extends Plan {
-  readonly etcd: WatchFigures
-  readonly lockstep: WatchFigures
-}
+export type WatchFigures = WatchResult & { readonly perSecond: number }
 
 const address = ({ clients }: Member): string => `127.0.0.1:${clients}`
 
 const measure = async (program: string, cluster: Cluster, plan: Plan, seconds: number): Promise<WatchFigures> => {
   const first = await cluster.leader()
   const others = cluster.members.filter((member) => member !== first)
-  const at = { leader: [first], follower: others, all: cluster.members }[plan.on ?? "all"]
-  let before = NaN
+  const at = plan.on === "follower" ? others : cluster.members
   const result = await runWatchLoad(program, {
     ...plan,
     protocol: cluster.kind === etcd ? "etcd" : "sessions",
     server: address(first),
     at: at.map(address),
     seconds
-  }, () => before = cluster.cpuMs())
-  const serversCpuUs = 1000 * (cluster.cpuMs() - before) / result.all
-  return { ...result, perSecond: result.ops / result.seconds, serversCpuUs }
-}
-
-const medians = (runs: ReadonlyArray<WatchFigures>): WatchFigures =>
-  Object.fromEntries(figureNames.map((name) => [name, median(runs.map((run) => run[name]))])) as WatchFigures
-
-const milliseconds = (ms: number): string => ms >= 100 ? grouped(ms) : ms.toFixed(ms >= 10 ? 1 : 2)
-
-type Column = readonly [title: string, figure: keyof WatchFigures, show: (n: number) => string]
-
-const table = (title: string, rows: ReadonlyArray<WatchRow>, shown: ReadonlyArray<Column>): string =>
-  columns([
-    [title, ...shown.map(([name]) => name)],
-    ...rows.map((row) => [
-      row.row,
-      ...shown.map(([, figure, show]) => `${show(row.etcd[figure])}; ${show(row.lockstep[figure])}`)
-    ])
-  ])
-
-const delays: ReadonlyArray<Column> = [
-  ["from the acknowledgement: p50, ms", "ackP50Ms", milliseconds],
-  ["p99, ms", "ackP99Ms", milliseconds]
-]
-
-const report = (rows: ReadonlyArray<WatchRow>): string =>
-  [
-    table("one watcher, lone writes", rows.filter(({ lone }) => lone), [
-      ...delays,
-      ["from the write's start: p50, ms", "startP50Ms", milliseconds],
-      ["p99, ms", "startP99Ms", milliseconds]
-    ]),
-    table("watchers, 64 writers", rows.filter(({ lone }) => !lone), [
-      ["writes/s", "perSecond", grouped],
-      ["p99 of a write, ms", "p99Ms", milliseconds],
-      ["CPU a write: servers, µs", "serversCpuUs", grouped],
-      ["clients, µs", "cpuUs", grouped]
-    ]),
-    table("their lag", rows.filter(({ watchers }) => watchers > 1), [
-      ...delays,
-      ["all current after, ms", "catchUpMs", milliseconds],
-      ["writes delivered, %", "delivered", (share) => (100 * share).toFixed(1)]
-    ]),
-    "Each cell has etcd's figure first. Every watcher reached the final value of each of its keys.\n"
-    + "etcd delivers each write; Lockstep merges writes to a key, and a merged write counts with its whole delay."
-  ].join("\n\n")
-
-export interface WatchAsked {
-  readonly rounds: number
-  readonly seconds: number
-  readonly json: boolean
-  /** etcd's version. */
-  readonly version: string
+  })
+  return { ...result, perSecond: result.ops / result.seconds }
 }
 
 export interface WatchRounds {
@@ -149,18 +72,4 @@ export const measureWatches = async (pace: Pace, plans: ReadonlyArray<Plan>): Pr
     measured.push({ plan, ...runs })
   }
   return measured
-}
-
-/** There is no goal to miss: a run that loses an event fails. */
-export const benchWatch = async ({ json, rounds, seconds, version }: WatchAsked): Promise<boolean> => {
-  const measured = await measureWatches(thorough({ rounds, seconds }), [leader, follower, none, own, shared])
-  const rows = measured.map(({ ours, plan, theirs }) => ({ ...plan, etcd: medians(theirs), lockstep: medians(ours) }))
-  progress("")
-  const machine = `${thisMachine()}, etcd ${version}`
-  console.log(
-    json
-      ? JSON.stringify({ machine, rounds, seconds, rows })
-      : `${report(rows)}\n${machine}; medians of ${rounds} × ${seconds} s`
-  )
-  return true
 }

@@ -30,15 +30,8 @@ export interface WatchLoad {
   readonly patienceSeconds?: number
 }
 
-/**
- * Calls `onReady` when the writes begin. Rejects if a write fails, a watch ends, a version goes back, or a watcher
- * misses a final value.
- */
-export const runWatchLoad = async (
-  program: string,
-  load: WatchLoad,
-  onReady = (): void => {}
-): Promise<WatchResult> => {
+/** Rejects if a write fails, a watch ends, a version goes back, or a watcher misses a final value. */
+export const runWatchLoad = async (program: string, load: WatchLoad): Promise<WatchResult> => {
   const { at, clients, lone = false, own = false, patienceSeconds = 60, seconds, watchers } = load
   const running = promisify(execFile)(program, [
     "watch",
@@ -53,7 +46,6 @@ export const runWatchLoad = async (
     `--patience=${patienceSeconds}s`
   ])
   endWithUs(running.child)
-  running.child.stdout!.once("data", onReady)
   const { stdout } = await running.catch((error: Error & { readonly stderr?: string }) => {
     throw new Error(`${load.protocol}: ${error.stderr?.split("\n")[0] || error.message}`)
   })

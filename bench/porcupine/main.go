@@ -1,4 +1,4 @@
-// Runs Porcupine on histories, as the other side of bench/verify.ts and bench/ownModel.
+// Runs Porcupine on histories, as the other side of bench/ours.ts and bench/ownModel.
 //
 //	porcupine FILE...    checks Jepsen's etcd logs and Porcupine's own kv logs, one after the other, and prints the verdicts
 //	porcupine            reads requests from the standard input and answers each, one JSON document a line (see request)
@@ -27,8 +27,6 @@ type request struct {
 	// The budget of one check. The time is of the CPU, so that other work of the machine takes none of it.
 	TimeoutMs float64 `json:"timeoutMs"`
 	Bytes     uint64  `json:"bytes"`
-	// Decide every key, as only CheckEventsVerbose and CheckOperationsVerbose do.
-	All bool `json:"all"`
 }
 
 // answer has the means of a batch.
@@ -37,7 +35,6 @@ type answer struct {
 	Checks  int      `json:"checks"`  // those that were completed
 	CpuMs   float64  `json:"cpuMs"`   // of the process: user and system time, garbage collection included
 	WallMs  float64  `json:"wallMs"`
-	RssMb   float64  `json:"rssMb"` // the most so far
 	Bad     []string `json:"bad,omitempty"`
 }
 
@@ -47,7 +44,7 @@ func main() {
 	if len(os.Args) > 1 {
 		for _, file := range os.Args[1:] {
 			h := load(file, "cas") // A JSONL file has registers here; a log has its own model.
-			fmt.Println(file, verdicts[h.check(false)])
+			fmt.Println(file, verdicts[h.check()])
 		}
 		return
 	}
@@ -68,7 +65,7 @@ func (r request) run(h *history, answers *json.Encoder) (a answer) {
 	cpuBefore, start := cpu(), time.Now()
 	conclude := func(verdict string) answer {
 		n := float64(max(a.Checks, 1))
-		return answer{verdict, a.Checks, ms(cpu()-cpuBefore) / n, ms(time.Since(start)) / n, rss(), nil}
+		return answer{verdict, a.Checks, ms(cpu()-cpuBefore) / n, ms(time.Since(start)) / n, nil}
 	}
 	done := make(chan bool)
 	defer close(done)
@@ -93,7 +90,7 @@ func (r request) run(h *history, answers *json.Encoder) (a answer) {
 	}()
 	verdict := ""
 	for a.Checks == 0 || ms(time.Since(start)) < r.BatchMs {
-		verdict = verdicts[h.check(r.All)]
+		verdict = verdicts[h.check()]
 		a.Checks++
 	}
 	a = conclude(verdict)
@@ -114,17 +111,13 @@ func (h *history) checkKeys() porcupine.CheckResult {
 	return verdict
 }
 
-func (h *history) check(all bool) porcupine.CheckResult {
+func (h *history) check() porcupine.CheckResult {
 	var verdict porcupine.CheckResult
 	switch {
 	case h.keys != nil:
 		verdict = h.checkKeys()
-	case h.events != nil && all:
-		verdict, _ = porcupine.CheckEventsVerbose(h.model, h.events, 0)
 	case h.events != nil:
 		verdict = porcupine.CheckEventsTimeout(h.model, h.events, 0)
-	case all:
-		verdict, _ = porcupine.CheckOperationsVerbose(h.model, h.operations, 0)
 	default:
 		verdict = porcupine.CheckOperationsTimeout(h.model, h.operations, 0)
 	}
@@ -149,9 +142,6 @@ func cpu() time.Duration {
 	u := usage()
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
-
-// rss in MB. Linux counts in KiB.
-func rss() float64 { return float64(usage().Maxrss) * 1024 / 1e6 }
 
 func heap() uint64 {
 	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}

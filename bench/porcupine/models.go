@@ -1,20 +1,16 @@
 package main
 
-import (
-	"strings"
-
-	"github.com/anishathalye/porcupine"
-)
+import "github.com/anishathalye/porcupine"
 
 // The models are those of Porcupine's own tests, with a hash of the state (which made Porcupine 1.3 up to 31 times
 // faster), and in their manner for the objects that its tests don't have. A state is a string.
 
-// call is the input of an operation. `to` is the new value of a compare-and-set, and who acquires or releases a lock.
+// call is the input of an operation. `to` is the new value of a compare-and-set.
 type call struct {
 	op, key, value, to string
 }
 
-// outcome is the output of an operation: what a read or a dequeue answered, null included; or yes or no.
+// outcome is the output of an operation: what a read answered, null included; or yes or no.
 type outcome struct {
 	unknown, yes bool
 	value        string
@@ -40,8 +36,6 @@ var models = map[string]porcupine.Model{
 	"cas":      model(null, register),
 	"kv":       model("", register),
 	"append":   model("", register),
-	"queue":    model("", queue),
-	"lock":     model("", lock),
 }
 
 func register(state string, c call, o outcome) (bool, string) {
@@ -57,32 +51,6 @@ func register(state string, c call, o outcome) (bool, string) {
 		return o.unknown || o.yes, c.to
 	}
 	return o.unknown || !o.yes, state
-}
-
-// queue has its elements in the state, each with a comma after it.
-func queue(state string, c call, o outcome) (bool, string) {
-	if c.op == "enq" {
-		return true, state + c.value + ","
-	}
-	first, rest, found := strings.Cut(state, ",")
-	if !found {
-		return o.unknown || o.value == null, state
-	}
-	return o.unknown || o.value == first, rest
-}
-
-// lock has its holder in the state.
-func lock(state string, c call, o outcome) (bool, string) {
-	if c.op == "release" {
-		if state == c.to {
-			return o.unknown || o.yes, ""
-		}
-		return o.unknown || !o.yes, state
-	}
-	if state == "" {
-		return o.unknown || o.yes, c.to
-	}
-	return o.unknown || (c.op == "tryacquire" && !o.yes), state
 }
 
 func byKey(all []porcupine.Operation) [][]porcupine.Operation {

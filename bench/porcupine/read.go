@@ -170,7 +170,7 @@ func operations(text []byte) []porcupine.Operation {
 			Output json.RawMessage `json:"output"`
 		}
 		must(json.Unmarshal([]byte(line), &x))
-		c := call{op: x.Op, key: x.Key, value: plain(x.Value), to: strconv.Itoa(x.Client)}
+		c := call{op: x.Op, key: x.Key, value: plain(x.Value)}
 		if x.Op == "cas" {
 			var pair [2]json.RawMessage
 			must(json.Unmarshal(x.Value, &pair))

@@ -33,9 +33,9 @@ const timed = (cwd: string, ...command: ReadonlyArray<string>): Times & { readon
   return { stdout: lines.slice(0, -2).join("\n"), seconds: parts[0]! + parts[1]!, wallSeconds }
 }
 
-export const byTlc = (directory: string, jar: string, module: string, workers = 1): Run => {
+export const byTlc = (directory: string, jar: string, module: string): Run => {
   const options = ["-XX:+UseParallelGC", withoutStatistics(directory)]
-  const args = [...options, "-cp", jar, "tlc2.TLC", "-workers", String(workers), module]
+  const args = [...options, "-cp", jar, "tlc2.TLC", "-workers", "1", module]
   const { stdout, ...times } = timed(directory, "java", ...args)
   return { states: Number(/^\d+ states generated, (\d+) distinct states found/m.exec(stdout)?.[1]), ...times }
 }

@@ -62,6 +62,6 @@ createServer(async (request, response) => {
   } else response.end(`${roles}total ${await node.read(totalOf).catch(() => NaN)}\n`)
 }).listen(Number(port), "127.0.0.1")
 
-for await (const { leader, term } of node.leadership()) {
-  roles = `leads ${Number(leader === id)}\nled ${Number(leader !== null)}\nterm ${term}\n`
+for await (const { leader } of node.leadership()) {
+  roles = `leads ${Number(leader === id)}\nled ${Number(leader !== null)}\n`
 }

@@ -14,7 +14,7 @@ export type Round = readonly [theirs: Figures, ours: Figures]
 /** `applied` is the sum of the counters. Neither program counts its fsyncs. */
 const control: Pick<Kind, "metrics" | "metricsPort"> = {
   metricsPort: ({ clients }) => clients,
-  metrics: { leads: "leads", led: "led", syncs: "syncs", elections: "term", applied: "total" }
+  metrics: { leads: "leads", led: "led", syncs: "syncs", applied: "total" }
 }
 
 const hashicorpCounter = (program: string): Kind => ({

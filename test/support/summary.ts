@@ -9,8 +9,7 @@ const allowedSkips: ReadonlyArray<readonly [pattern: RegExp, reason: string]> = 
   [/\/currentTlc\.slow\.test\.ts > A current TLC /, "CI has only the pinned TLC"],
   [/\/plusCal\.slow\.test\.ts > the pinned jar > .* in Unicode$/, "the pinned TLC reads no Unicode operators"],
   [/\/publicHistories\.slow\.test\.ts > /, "these histories are not in the repository"],
-  [/\/explainRules\.slow\.test\.ts > .* for each unsafe mutant of the zoo$/, "only LOCKSTEP_SWEEP=1 asks for it"],
-  [/\/cluster\.slow\.test\.ts > a sync of a file is a flush/, "a container's file system has no flush counter"]
+  [/\/explainRules\.slow\.test\.ts > .* for each unsafe mutant of the zoo$/, "only LOCKSTEP_SWEEP=1 asks for it"]
 ]
 
 const slowest = (modules: ReadonlyArray<TestModule>): ReadonlyArray<string> =>

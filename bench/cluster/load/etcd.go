@@ -34,7 +34,7 @@ func (c etcdClient) get(key string) error {
 }
 
 // etcdClients are etcd's own, as its benchmark tool has them: a connection is one clientv3.Client, of one endpoint.
-func etcdClients(servers []string, clients, connections int, _ string) ([]client, error) {
+func etcdClients(servers []string, clients, connections int) ([]client, error) {
 	pool := make([]*clientv3.Client, connections)
 	for n := range pool {
 		kv, err := etcdConnection(servers[n%len(servers)])

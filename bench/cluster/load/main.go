@@ -1,6 +1,6 @@
 // Puts load on a cluster: so many clients, each of which writes or reads, waits for the answer, and goes on.
 //
-//	load etcd|resp|sessions --servers HOST:PORT,... --clients N [--connections N] [--reads PERCENT] [--mode MODE]
+//	load etcd|resp|sessions --servers HOST:PORT,... --clients N [--connections N] [--reads PERCENT]
 //		[--second same|other --shards N] [--warm DURATION] [--time DURATION] [--count N]
 //
 // Client n uses connection n modulo their number, and connection n goes to server n modulo theirs. Prints one JSON
@@ -32,8 +32,8 @@ type client interface {
 	get(key string) error
 }
 
-// protocols connect so many clients to servers, by so many connections at most; sessions read in this mode.
-var protocols = map[string]func(servers []string, clients, connections int, mode string) ([]client, error){
+// protocols connect so many clients to servers, by so many connections at most.
+var protocols = map[string]func(servers []string, clients, connections int) ([]client, error){
 	"etcd":     etcdClients,
 	"resp":     respClients,
 	"sessions": sessionClients,
@@ -93,7 +93,6 @@ func main() {
 	length := flags.Duration("time", 3*time.Second, "in which operations that begin count")
 	count := flags.Int64("count", math.MaxInt64, "of operations after which it ends, if the time isn't over before")
 	reads := flags.Int("reads", 0, "of 100 operations")
-	mode := flags.String("mode", "linearizable", "in which clients with sessions read")
 	second := flags.String("second", "", "write two keys at one moment: of the same shard, or the second one of an other")
 	shards := flags.Uint("shards", 1, "that there are, for --second")
 	flags.Parse(os.Args[2:])
@@ -104,7 +103,7 @@ func main() {
 		*connections = *clients
 	}
 
-	connected, err := protocols[os.Args[1]](strings.Split(*servers, ","), *clients, *connections, *mode)
+	connected, err := protocols[os.Args[1]](strings.Split(*servers, ","), *clients, *connections)
 	if err != nil {
 		fail(1, err.Error())
 	}

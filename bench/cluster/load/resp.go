@@ -91,7 +91,7 @@ func appendBulk[T string | []byte](b []byte, bulk T) []byte {
 }
 
 // respClients have a connection each: a reply on a shared one would wait for those before it.
-func respClients(servers []string, clients, connections int, _ string) ([]client, error) {
+func respClients(servers []string, clients, connections int) ([]client, error) {
 	if connections != clients {
 		return nil, fmt.Errorf("resp: %d connections for %d clients: each has its own", connections, clients)
 	}

@@ -104,7 +104,6 @@ func (c *sharedConnection) exchange() exchange {
 type sessionClient struct {
 	exchange     exchange
 	session, seq int
-	mode         string
 	command      []byte // a buffer that is used again
 }
 
@@ -112,7 +111,7 @@ func (c *sessionClient) ask() (string, error) { return c.exchange(c.command) }
 
 func (c *sessionClient) get(key string) error {
 	b := append(c.command[:0], "*3\r\n$13\r\nLOCKSTEP.READ\r\n"...)
-	b = appendBulk(b, c.mode)
+	b = appendBulk(b, "linearizable")
 	c.command = appendBulk(b, key)
 	reply, err := c.ask()
 	return isValue(reply, err)
@@ -138,7 +137,7 @@ func (c *sessionClient) put(key string, value []byte) error {
 	return err
 }
 
-func sessionClients(servers []string, clients, connections int, mode string) ([]client, error) {
+func sessionClients(servers []string, clients, connections int) ([]client, error) {
 	pool := make([]func() exchange, connections)
 	for n := range pool {
 		connection, err := net.DialTimeout("tcp", servers[n%len(servers)], limit)
@@ -157,7 +156,7 @@ func sessionClients(servers []string, clients, connections int, mode string) ([]
 	}
 	all := make([]client, clients)
 	for n := range all {
-		c := &sessionClient{exchange: pool[n%connections](), mode: mode}
+		c := &sessionClient{exchange: pool[n%connections]()}
 		c.command = []byte("*2\r\n$13\r\nLOCKSTEP.OPEN\r\n$5\r\n60000\r\n")
 		reply, err := c.ask()
 		if err != nil {

@@ -29,7 +29,7 @@ func (w writers) key(n int) string { return fmt.Sprintf("%s%0*d", w.Prefix, keyD
 
 // run calls `after` after each write. Each client makes at least one.
 func (w writers) run(after func(writes [][]write, key int)) written {
-	connected, err := protocols[w.Protocol]([]string{w.Server}, w.Clients, 1, "")
+	connected, err := protocols[w.Protocol]([]string{w.Server}, w.Clients, 1)
 	if err != nil {
 		fail(1, err.Error())
 	}

@@ -148,8 +148,8 @@ func main() {
 
 	http.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) {
 		_, leader := node.LeaderWithID()
-		fmt.Fprintf(w, "leads %d\nled %d\nterm %d\ntotal %d\n",
-			bit(node.State() == raft.Leader), bit(leader != ""), node.CurrentTerm(), machine.total())
+		fmt.Fprintf(w, "leads %d\nled %d\ntotal %d\n",
+			bit(node.State() == raft.Leader), bit(leader != ""), machine.total())
 	})
 	http.HandleFunc("/submit", func(w http.ResponseWriter, r *http.Request) {
 		submitters, ms := must(strconv.Atoi(r.FormValue("submitters"))), must(strconv.Atoi(r.FormValue("ms")))

@@ -1,83 +1,18 @@
-/** What the programs of this folder say is so: their load against servers that are made for it, and their judgement. */
+/** What the programs of this folder say is so: their load against servers that are made for it. */
 import * as Effect from "effect/Effect"
 import { once } from "node:events"
-import { fdatasyncSync, openSync, rmSync, writeSync } from "node:fs"
 import { createServer } from "node:net"
 import type { AddressInfo, Socket } from "node:net"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import { afterAll, beforeEach, describe, expect, test } from "vitest"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { CommandParser, ProtocolError, tooLarge } from "../../../src/wire/Resp.ts"
 import { Cluster } from "../../../bench/cluster/Cluster.ts"
 import type { Kind } from "../../../bench/cluster/Cluster.ts"
-import { flushesOf } from "../../../bench/cluster/flushes.ts"
-import { isRelieved } from "../../../bench/cluster/followerReads.ts"
 import { buildLoad, runLoad } from "../../../bench/cluster/load.ts"
 import { chart } from "../../check/tools/support/plot.ts"
-import { judge, planned } from "../../../bench/cluster/rows.ts"
-import { summary } from "../../../bench/cluster/sides.ts"
-import type { Figures } from "../../../bench/cluster/sides.ts"
-import { percentStolen, ticksIn } from "../../../bench/cluster/stealTime.ts"
 import { makeWriter } from "../../../bench/cluster/Writer.ts"
 import { findProgram } from "../../../check/tools/support/findProgram.ts"
 import { download } from "../../support/compile.ts"
-
-const figures: Figures = {
-  perSecond: 1000,
-  p50Ms: 1,
-  p99Ms: 4,
-  maxMs: 9,
-  syncs: 2,
-  flushes: 3,
-  elections: 0,
-  serversCpuUs: 100,
-  loadCpuUs: 10,
-  stolen: 0
-}
-const [one, , sixtyFour, , everywhere] = planned
-
-describe("a row's goal", () => {
-  const missed = (plan = sixtyFour!, etcd: Partial<Figures> = {}, lockstep: Partial<Figures> = {}) =>
-    judge(plan, { ...figures, ...etcd }, { ...figures, ...lockstep }).missed
-
-  test("is a ratio and a p99 no worse, and each that falls short is told", () => {
-    expect(missed(sixtyFour, {}, { perSecond: 2000 })).toEqual([])
-    expect(missed(sixtyFour, {}, { perSecond: 1999 })).toEqual(["ratio"])
-    expect(missed(sixtyFour, {}, { perSecond: 2000, p99Ms: 4.01 })).toEqual(["p99"])
-    expect(missed(one, {}, { perSecond: 999, p99Ms: 5 })).toEqual(["ratio", "p99"])
-  })
-  test("with one client is also that each write is synced, by both, and that the disk has heard of it", () => {
-    expect(missed(one)).toEqual([])
-    expect(missed(one, {}, { syncs: 1.99 })).toEqual(["our syncs"])
-    expect(missed(one, { flushes: 0.5 })).toEqual(["etcd's syncs"])
-    expect(missed(one, { syncs: NaN })).toEqual(["etcd's syncs"])
-    // Where nobody counts flushes, what the servers say has to do.
-    expect(missed(one, { flushes: NaN }, { flushes: NaN })).toEqual([])
-    expect(missed(sixtyFour, {}, { syncs: 0.1, flushes: 0.1, perSecond: 2000 })).toEqual([])
-  })
-  test("isn't there for clients of all servers", () => {
-    expect(missed(everywhere, {}, { perSecond: 1 })).toBeUndefined()
-  })
-})
-
-test("a summary has the median of each figure for itself, and all elections", () => {
-  const some = [{ p50Ms: 1, p99Ms: 30 }, { p50Ms: 3, p99Ms: 10 }, { p50Ms: 2, p99Ms: 20 }]
-  const runs = some.map((one) => ({ ...figures, ...one, elections: 1 }))
-  expect(summary(runs)).toEqual({ ...figures, p50Ms: 2, p99Ms: 20, elections: 3 })
-})
-
-test("followers must relieve the busiest server, each one more, in clusters of each size", () => {
-  const rows = (...clusters: ReadonlyArray<ReadonlyArray<number>>) =>
-    clusters.flatMap((all, n) => all.map((busiestUs) => ({ cluster: String(3 + 2 * n), busiestUs })))
-  expect(isRelieved(rows([20, 12, 9], [22, 10]))).toBe(true)
-  for (const bad of [rows([20, 12, 12], [22, 10]), rows([20, 12], [22, 23]), rows([20, NaN]), rows()]) expect(isRelieved(bad)).toBe(false)
-})
-
-test("what a host has stolen is a part of all time, in which that of guests counts once", () => {
-  const [before, after] = ["cpu  10 0 10 10 0 0 0 10 5 0\ncpu0 1 1", "cpu  40 0 20 40 5 0 5 30 25 0\ncpu0 2 2"].map(ticksIn)
-  expect(percentStolen(before!, after!)).toBe(20)
-})
 
 describe("a plot", () => {
   type Point = readonly [number, number]
@@ -97,25 +32,12 @@ describe("a plot", () => {
   })
 })
 
-const counted = flushesOf(tmpdir()) !== undefined
-test.skipIf(!counted)(`a sync of a file is a flush of its disk${counted ? "" : " (not run: nobody counts them)"}`, () => {
-  const name = join(tmpdir(), `flushes-${process.pid}`)
-  const before = flushesOf(tmpdir())!
-  const file = openSync(name, "w")
-  for (let n = 0; n < 20; n++) {
-    writeSync(file, "x")
-    fdatasyncSync(file)
-  }
-  rmSync(name)
-  expect(flushesOf(tmpdir())! - before).toBeGreaterThanOrEqual(20)
-})
-
 /** Servers that are this script, with their HTTP port and their id as arguments. */
 const standIn = (script: string): Kind => ({
   name: "stand-in",
   command: (me) => [process.execPath, "-e", script, String(me.http), me.id],
   metricsPort: ({ http }) => http,
-  metrics: { leads: "leads", led: "led", syncs: "syncs", elections: "elections", applied: "applied" }
+  metrics: { leads: "leads", led: "led", syncs: "syncs", applied: "applied" }
 })
 
 describe("a cluster of processes", () => {
@@ -124,7 +46,7 @@ describe("a cluster of processes", () => {
     const n = Number(id.slice(1))
     const leads = "leads{a=\\"b\\"} " + (n === 2 ? 1 : 0)
     require("node:http").createServer((_, response) => response.end(
-      [leads, "led 1", "syncs " + 10 * n, "elections 4", "applied 1e3", ""].join("\\n")
+      [leads, "led 1", "syncs " + 10 * n, "applied 1e3", ""].join("\\n")
     )).listen(Number(port), "127.0.0.1")`
 
   test("has a leader, says what each server says, also after a kill and a start, and leaves nothing", async () => {
@@ -133,7 +55,7 @@ describe("a cluster of processes", () => {
       await using cluster = await Cluster.start(standIn(metrics))
       expect((await cluster.leader()).id).toBe("s2")
       expect(await cluster.each("syncs")).toEqual([10, 20, 30])
-      const said = { leads: 0, led: 1, syncs: 10, elections: 4, applied: 1000 }
+      const said = { leads: 0, led: 1, syncs: 10, applied: 1000 }
       expect(await cluster.metrics(cluster.members[0]!)).toEqual(said)
       await cluster.kill(cluster.members[0]!)
       expect(await cluster.each("syncs")).toEqual([NaN, 20, 30])
