@@ -2,8 +2,9 @@
  * The version of the protocol on the client port. Servers and client libraries open a connection with
  * `LOCKSTEP.SERVERS version`, and send no request if it is refused.
  *
- * Releases up to 0.9.3 name no version. Their servers open with `LOCKSTEP.SERVERS` and `INFO server`, so such a
- * connection gets no request served. Any other program may use the session commands without a version.
+ * Releases up to 0.9.3 name no version. Their libraries open with `LOCKSTEP.SERVERS` and `INFO server`, and would take
+ * locks by other rules, so such a connection gets no request served. Any other program may use the session commands
+ * without a version.
  */
 import { protocolMismatch } from "../../client/Servers.ts"
 import { protocolVersion } from "../../wire/protocolVersion.ts"
@@ -27,6 +28,6 @@ export const noteInfo = (client: Client, sections: ReadonlyArray<Bytes>): void =
   if (client.sender === "unversioned" && sections.length === 1 && sections[0] === "server") client.sender = "outdated"
 }
 
-/** The error for a request that an outdated server may have forwarded. */
+/** The error for a request of an outdated sender. */
 export const senderRefusal = ({ sender }: Client, command: Bytes): RespValue | undefined =>
   sender === "outdated" && /^LOCKSTEP\.(OPEN|DO|READ|TXN|WATCH)$/i.test(command) ? refusal(undefined) : undefined

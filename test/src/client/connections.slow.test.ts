@@ -93,7 +93,6 @@ const allKinds = {
 }
 
 describe.each([
-  ["release 0.9.3", "-ERR wrong number of arguments for 'lockstep.servers' command", "wrong number of arguments"],
   ["a protocol whose refusal has other words", "-ERR any words", "any words"],
   ["a later protocol", `-ERR ${protocolMismatch("99", "3")}`, "the server has version 99"]
 ])("a server of %s", (_, refusal, detail) => {

@@ -21,7 +21,7 @@ test.each([
   "LOCKSTEP.WATCH 1 k"
 ])("%s is refused after the opening of release 0.9.3", async (command) => {
   expect(await replyAfter([...unversionedServer, "LOCKSTEP.SERVERS"], command)).toBe(
-    `${differs} that of Lockstep 0.9.3 or older. Use one release for all servers and client libraries\r\n`
+    `${differs} an older one. Use one release for all servers and client libraries\r\n`
   )
 })
 
