@@ -63,7 +63,7 @@ docs/check/what-is-checked.md explains the layers.
 The worst row decides the result of its layer, and the exit code:
   0  holds      The check ran and found no violation
   0  as pinned  The explorer ran, and TLC's cached result (its pin) still applies
-  0  not run    The row was not selected, or an interrupt came first; "Not run" names its layer
+  0  not run    The row was not selected, or an interrupt came first
   0  skipped    The named tool or memory is missing; the code is 4 if every selected row is skipped
   3  undecided  Time, memory or CPU ran out, which is no evidence of a bug; 130 if interrupted
   1  violated   A counterexample, or a command that reproduces it, follows
