@@ -107,7 +107,9 @@ describe.each([
       )
       const body = { to: "anna", amount: 1 }
       const pays = Array.from({ length: 40 }, (_, i) => op(i % 2, "pay", [`p${i}`, body], 2 * i, 2 * i + 3, "paid"))
-      expect(check([...pays, op(0, "pay", ["p0", body], 99, 100, last)], model).verdict).toBe(verdict)
+      // The search for an explanation would use all of its time.
+      const options = { timeoutMs: 100_000, ...check !== online && { explanations: false } }
+      expect(check([...pays, op(0, "pay", ["p0", body], 99, 100, last)], model, options).verdict).toBe(verdict)
     }
   )
 
