@@ -4,11 +4,12 @@
  */
 import { execFile } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import * as net from "node:net"
 import { join } from "node:path"
 import { expect, onTestFailed, onTestFinished } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
+import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { waitLimitMs } from "../../../../check/tools/support/timeLimits.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -78,6 +79,16 @@ export class EditableCluster {
       cluster.#finished.abort()
       await cluster.kill()
     })
+    return cluster
+  }
+
+  /** A stopped cluster with the directories of a sample in `release-0.9.2`, and the first `keys` keys of `write`. */
+  static async ofSample(name: string, keys = 0): Promise<EditableCluster> {
+    const cluster = await EditableCluster.make()
+    const data = cluster.pathOf("data")
+    mkdirSync(data)
+    execFileSync("tar", ["xzf", join(import.meta.dirname, "release-0.9.2", `${name}.tgz`), "-C", data])
+    for (let n = 0; n < keys; n++) cluster.#keys.push(`key${n}`)
     return cluster
   }
 

@@ -172,9 +172,9 @@ describe("a log keeps its voters and its keys when the file is edited", () => {
     await undoEdit(cluster, three)
   })
 
-  withHistory("from one server to three, after an upgrade from 0.9.2 and a write", async () => {
-    const cluster = await singleServer({ program: olderProgram() })
-    await cluster.start(["s1"])
+  test("from one server to three, after an upgrade from 0.9.2 and a write", async () => {
+    const cluster = await EditableCluster.ofSample("single", 12)
+    await cluster.list(["s1"]).start(["s1"])
     await cluster.write("s1")
     await cluster.kill()
     await growToThree(cluster)

@@ -1,9 +1,6 @@
 // Goal: directories of 0.9.2, whose logs have no origin, keep their keys and members. Method: real processes, on the samples
 // in `release-0.9.2`, which must never be regenerated, and on what that release, from the git history, writes.
-import { mkdirSync } from "node:fs"
-import { join } from "node:path"
 import { expect, test } from "vitest"
-import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
 import { EditableCluster, joining, olderProgram, passive, runningCluster, withoutOrigins } from "./EditableCluster.ts"
 import { hasRelease } from "./OlderRelease.ts"
@@ -14,15 +11,6 @@ const four = [...three, "s4"]
 
 /** Release 0.9.2 is built from the git history, which a shallow clone lacks. */
 const withHistory = test.skipIf(!hasRelease(withoutOrigins))
-
-/** A stopped cluster with the directories of a sample. */
-const sample = async (name) => {
-  const cluster = await EditableCluster.make()
-  const packed = join(import.meta.dirname, "release-0.9.2", `${name}.tgz`)
-  mkdirSync(cluster.pathOf("data"))
-  expect(spawnSync("tar", ["xzf", packed, "-C", cluster.pathOf("data")]).status).toBe(0)
-  return cluster
-}
 
 /** A sample has the keys from `key0` on, each with its name as its value. */
 const expectSampleKeys = async (cluster, id, count) => {
@@ -45,7 +33,7 @@ const expectMembers = async (cluster, voters) => {
 }
 
 test("the sample of a single server without a snapshot serves, and gets its origin", async () => {
-  const cluster = await sample("single")
+  const cluster = await EditableCluster.ofSample("single")
   await cluster.list(["s1"]).start(["s1"])
   await expectSampleKeys(cluster, "s1", 12)
   expect(await cluster.statusOf("s1")).toMatchObject({ origin: ["s1"], snapshotIndex: 0 })
@@ -53,7 +41,7 @@ test("the sample of a single server without a snapshot serves, and gets its orig
 
 // In the sample, s3 was added to group 1. Each log has a snapshot, and the last six keys are in the entries after it.
 test("the sample of a sharded cluster with an added server serves at new addresses, with its members", async () => {
-  const cluster = await sample("sharded")
+  const cluster = await EditableCluster.ofSample("sharded")
   cluster.list(three, { shards: 2, groups: { 1: three, 2: ["s2"] }, controller: two, overrideAddresses: true })
   await Promise.all([cluster.start(two), cluster.start(["s3"], joining)])
   for (const id of three) await expectSampleKeys(cluster, id, 18)
