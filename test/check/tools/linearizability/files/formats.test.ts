@@ -1,8 +1,8 @@
 // Goal: the formats of other tools are read correctly. Method: write generated histories in each format, read them
 // back, and compare the operations and the verdicts.
 import { describe, expect, test } from "vitest"
-import { eventFormats, inFormat } from "../../../../../check/runs/histories/eventFormats.ts"
-import type { EventFormat } from "../../../../../check/runs/histories/eventFormats.ts"
+import { eventFormats, inFormat } from "../../../runs/histories/eventFormats.ts"
+import type { EventFormat } from "../../../runs/histories/eventFormats.ts"
 import { simulate } from "../../../../../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../../../../../check/runs/histories/objects/simulate.ts"
 import { decideLinearizability } from "../../../../../check/tools/linearizability/check/check.ts"

@@ -5,15 +5,15 @@
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import type { ServerId } from "../../../../src/raft/Server.ts"
-import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
-import type { Configuration } from "../../../../src/shell/Configuration.ts"
-import { nextStep } from "../../../../src/shell/admin/MembershipPlan.ts"
-import type { Aim } from "../../../../src/shell/admin/MembershipPlan.ts"
-import { Chance } from "../rules/Chance.ts"
-import { Choices } from "./Choices.ts"
-import { inOrder } from "./Network.ts"
-import { World } from "./World.ts"
+import type { ServerId } from "../../../../../src/raft/Server.ts"
+import { servedSettings } from "../../../../../src/shell/ClusterFile.ts"
+import type { Configuration } from "../../../../../src/shell/Configuration.ts"
+import { nextStep } from "../../../../../src/shell/admin/MembershipPlan.ts"
+import type { Aim } from "../../../../../src/shell/admin/MembershipPlan.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
+import { inOrder } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import { World } from "../../../../../check/runs/simulation/replicas/World.ts"
 
 export interface Cost {
   /** The writes a second meanwhile, of those of three servers before anything changed. */

@@ -1,6 +1,6 @@
 /** Converts histories to third-party formats, which have one event for each call and each return. */
-import type { Json } from "../../tools/linearizability/history/Texts.ts"
-import type { Operation } from "../../tools/linearizability/history/History.ts"
+import type { Json } from "../../../../check/tools/linearizability/history/Texts.ts"
+import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
 
 export const eventFormats = ["jepsen-edn", "jepsen-json", "jepsen-log", "porcupine"] as const
 export type EventFormat = (typeof eventFormats)[number]
