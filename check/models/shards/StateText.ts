@@ -2,9 +2,9 @@
  * The text form of a sharded model's state: one line for each group, each client's session with a shard, and each
  * message.
  *
- *     group 1 in config 2; froze shard 1 for group 2 in config 2: @0 {k1=x} session 1 used@0 {1: null}
+ *     group 1 in config 2; froze shard 1 for group 2 in config 2: @0 {k1=x} session 101 used@0 {1: null}
  *     group 2 in config 2; awaits shard 1
- *     c1 at shard 1 in 1, at 1; waits for 1 append k1 x
+ *     c1 at shard 1 in 101, at 1; waits for 1 append k1 x
  */
 import * as Table from "../../../src/kv/Table.ts"
 import type { Config } from "../../../src/shards/Configs.ts"
@@ -14,7 +14,7 @@ import { clientLine, mapText, replyText, requestText } from "../kv/Notation.ts"
 import type { ReadResult } from "./ReadResult.ts"
 import type { Leader, Logs, Mail, ShardedWorld } from "./ShardedKV.ts"
 
-const contentText = ({ kv, opened }: Content): string => `${mapText(kv)}, ${opened} opened`
+const contentText = ({ kv, opened }: Content): string => `${mapText(kv)}, ids up to ${opened}`
 
 /** `k1=x, k2 gone; session 1 …`. */
 const changeText = ({ opened, sessions, time, values }: Change): string => {

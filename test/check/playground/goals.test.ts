@@ -110,7 +110,7 @@ const nearMisses = [
   [
     "12c-old-value",
     "the chunks arrive again before the write",
-    "install g2 shard 1 config 2 chunk 1; install g2 shard 1 config 2 chunk 2; call c1; serve g2 shard 1 c1 1:2"
+    "install g2 shard 1 config 2 chunk 1; install g2 shard 1 config 2 chunk 2; call c1; serve g2 shard 1 c1 101:2"
   ],
   ["13i-old-reply", "a majority stores x", "replicate s1 to s4 s5; deliver AppendEntriesResponse s2->s1"],
   [

@@ -119,7 +119,7 @@ describe("the offered bugs", () => {
 
   it.each([
     ["G01", "g1's frozen copy of shard 1 holds {k1=x} instead of {}"],
-    ["G15", "g1's frozen copy of shard 1 wrongly stores a reply to request 1 of session 1"],
+    ["G15", "g1's frozen copy of shard 1 wrongly stores a reply to request 1 of session 101"],
     ["TX10", "the reader is told that shard 1 has version 0.0.1 instead of 0.1.1"]
   ])("say in one sentence how %s acts", async (id, sentence) => {
     const { model, name } = offeredBugs(data).find((bug) => bug.id === id)!.shownBy

@@ -19,6 +19,7 @@ import {
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
 import { isAboutLocks, lockLesson, withoutLooks } from "./earlierLocks.ts"
+import { withEpoch } from "./earlierShards.ts"
 import { fragmentOf, readFragment } from "./link.ts"
 import type { Linked } from "./link.ts"
 
@@ -91,7 +92,7 @@ const openLinked = ({ lesson, step, text }: Linked): void => {
 
 /** A run of locks that today's rules cannot repeat gives way to the lesson on locks. */
 const openStored = (linked: Linked): void => {
-  attempt(() => openLinked(withoutLooks(linked)))
+  attempt(() => openLinked(withEpoch(withoutLooks(linked))))
   if (getSession().error === undefined || !isAboutLocks(linked)) return
   openLesson(lockLesson)
   fail("link: this run does not fit the rules of locks, which changed after version 0.11.0. This lesson shows them.")

@@ -109,7 +109,7 @@ describe.skipIf(chromium === undefined)("the simple view (needs Chromium)", () =
     ["09a-joint-consensus", 2, ".majorities", /^Old group s1s2s3 .* 1 of 3: no majority New .* 3 of 3: a majority$/],
     ["09a-joint-consensus", 3, ".majorities", /^Old group s1s2s3 .* 2 of 3: a majority New/],
     ["11a-sessions", 4, ".rows", /s2 no-op term 1 open term 1 k\+x #1 no-op term 2 k\+x #1 k=x/],
-    ["12a-shard-migration", 1, ".shard-picture", /session 1, saved: #1 → OK .* Client c1 waits for #1/],
+    ["12a-shard-migration", 1, ".shard-picture", /session 101, saved: #1 → OK .* Client c1 waits for #1/],
     ["12a-shard-migration", 3, ".shard-client", /\(OK\), not yet received g1 refuses request 1 .*WRONG_GROUP$/],
     ["12a-shard-migration", 4, ".shard-client", /\(OK\), not yet received g2 refuses request 1 .*WRONG_GROUP$/],
     ["13c-truncation", 2, ".area-violations", /Violated: CommittedIsDurable/]

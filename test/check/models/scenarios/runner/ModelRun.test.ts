@@ -130,8 +130,8 @@ it("a delivery that changes nothing is a step, and its sentence says why", () =>
 })
 
 it("a request that arrives after its session's next one is described as refused, not as applied", () => {
-  const second = ["call c1", "serve g1", "reply c1", "call c1", "serve g1 shard 1 c1 1:2"]
-  const late = run("model shards-move calls=2", ...second, "serve g1 shard 1 c1 1:1")
+  const second = ["call c1", "serve g1", "reply c1", "call c1", "serve g1 shard 1 c1 101:2"]
+  const late = run("model shards-move calls=2", ...second, "serve g1 shard 1 c1 101:1")
   expect(describeModelStep(late.parent!)).toMatch(/^g1 applies request 2/)
   expect(describeModelStep(late)).toMatch(/^g1 refuses request 1/)
 })
