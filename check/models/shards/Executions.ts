@@ -2,16 +2,19 @@
  * Random executions of shard migration on the served code: log entries, snapshots and chunks. Any request may reach any
  * group at any time, and repeatedly. Chunks are lost, duplicated and delayed, leaders are deposed without noticing, and
  * servers restart from snapshots. An unsharded store that receives the same requests in the same order gives the
- * expected replies.
+ * expected replies. The groups start as `init` creates them: with an epoch, and with a ledger in each shard.
  */
 import { isDeepStrictEqual } from "node:util"
+import { restoredEntry } from "../../../src/kv/Epochs.ts"
 import { apply } from "../../../src/kv/Sessions.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { change, InitConfig } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId, Shard, Wish } from "../../../src/shards/Configs.ts"
+import { BeginShardEpoch } from "../../../src/shards/Epochs.ts"
 import { departuresOf, InitShard } from "../../../src/shards/Group.ts"
 import type { Content, Departure, Piece } from "../../../src/shards/Group.ts"
+import { EmptyLedger } from "../../../src/shards/Ledger.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
 import { Copy } from "../../../src/shards/MigrationChunks.ts"
@@ -21,6 +24,15 @@ import { Random } from "../../tools/support/Random.ts"
 const groups = 3
 const shards = 3
 const servers = 2
+
+/** Session ids begin above the epoch. */
+const epoch = 100
+
+const newShard: Content = { ...BeginShardEpoch(InitShard, epoch), ledger: EmptyLedger }
+
+/** The first configuration creates the shards, each with a ledger. */
+const reconfiguration = (config: Config): GroupRequest =>
+  config.num === 1 ? { type: "reconfigure", config, converted: true } : { type: "reconfigure", config }
 
 /** Units of a piece: few, so that a shard has many. */
 const pieceSize = 12
@@ -48,7 +60,7 @@ interface Leader {
 class Group {
   readonly #random: Random
   readonly #machine: ReturnType<typeof groupMachine>
-  readonly #log: Array<string> = []
+  readonly #log: Array<string> = [restoredEntry(epoch)]
   readonly #servers: ReadonlyArray<Server>
   readonly i: GroupId
   leaders: ReadonlyArray<Leader> = [{ term: 1, copies: new Map() }]
@@ -59,6 +71,7 @@ class Group {
     this.#random = random
     this.#machine = groupMachine(i, shards)
     this.#servers = Array.from({ length: servers }, () => ({ state: this.#machine.init, applied: 0 }))
+    for (const server of this.#servers) this.#catchUp(server)
   }
 
   /** As the leader has it. */
@@ -72,7 +85,7 @@ class Group {
   }
 
   configure(config: Config): void {
-    this.ask({ type: "reconfigure", config }, 0)
+    this.ask(reconfiguration(config), 0)
   }
 
   /** Applies what the log has; the reply to its last entry. */
@@ -137,7 +150,7 @@ class Execution {
   readonly #groups: ReadonlyArray<Group>
   readonly #configs: Array<Config> = [InitConfig(shards)]
   /** What each shard amounts to in the single map. */
-  readonly #promised: Array<Content> = Array.from({ length: shards }, () => InitShard)
+  readonly #promised: Array<Content> = Array.from({ length: shards }, () => newShard)
   readonly #mail: Array<Sent> = []
   readonly #asked: Array<{ readonly shard: Shard; readonly request: Request }> = []
   readonly rich: Richness
@@ -192,7 +205,7 @@ class Execution {
       shard,
       request: {
         type: "command",
-        session: 1 + random.below(4),
+        session: epoch + 1 + random.below(4),
         seq,
         first: Math.max(1, seq - random.below(3)),
         operation
@@ -210,10 +223,12 @@ class Execution {
     const reply = group.ask({ type: "serve", shard, request }, this.#random.below(10))
     if (reply.status === "WRONG_GROUP" || reply.status === "LOCKED") return
     if (reply.status === "OK") this.rich.answers++
-    const { kv: { time } } = Table.get(group.state.shards, shard)!
+    const { kv: { time }, ledger } = Table.get(group.state.shards, shard)!
     const before = this.#promised[shard - 1]!
     const promised = apply(before.kv, before.opened + 1, { time, request })
-    this.#promised[shard - 1] = { opened: before.opened + (request.type === "open" ? 1 : 0), kv: promised.kv }
+    if (ledger === undefined) throw new Violation("ArrivesAsItWas", `shard ${shard} has no ledger at group ${group.i}`)
+    // An unsharded store has no ledger, so migrations must keep the one that the latest request has left.
+    this.#promised[shard - 1] = { opened: before.opened + (request.type === "open" ? 1 : 0), kv: promised.kv, ledger }
     if (!isDeepStrictEqual(reply, promised.reply)) {
       throw new Violation(
         "OneMap",

@@ -75,8 +75,8 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "each server of a group adopts a configuration when it learns of it, bypassing the log",
     edits: [{
       file: executions,
-      from: 'this.ask({ type: "reconfigure", config }, 0)',
-      to: `const value = this.#machine.encode({ type: "reconfigure", config }, 0, this.state)
+      from: "this.ask(reconfiguration(config), 0)",
+      to: `const value = this.#machine.encode(reconfiguration(config), 0, this.state)
     const hears = (server: Server) => this.#machine.apply(server.state, 0, { type: "command", term: 1, value }).state
     for (const server of this.#servers) if (this.#random.percent(90)) server.state = hears(server)`
     }],
