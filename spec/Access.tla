@@ -2,6 +2,12 @@
 (* Access checks for the keys of a shard, and the result of a read that     *)
 (* bypasses the log. Twin of src/shards/Access.ts, and of the reads in      *)
 (* src/kv/Reads.ts and src/kv/expiringKeys.ts.                              *)
+(* Each shard that `init` creates has a ledger (isConverted). A request for *)
+(* a key on which a transaction has an intent gets LOCKED, and has no       *)
+(* effect. A read of an expired key gets OVERDUE.                           *)
+(* Only old data has a shard without a ledger. Such a shard uses the old    *)
+(* lock protocol, which stores each lock in a key with a reserved name.     *)
+(* LockOf, isReserved and takenAmong exist only for that protocol.          *)
 (* Abstract on purpose: an obstacle does not name its transaction, only     *)
 (* locks have reserved names, and a scan lists a whole shard in one page. A *)
 (* scan waits for intents, but ignores the locks of the lock protocol.      *)
@@ -14,7 +20,8 @@ isReserved(name) == \E key \in Key : key # name /\ LockOf[key] = name
 \* The keys that the lock protocol has locked. A request that names a key's lock too is a part of the transaction.
 takenAmong(data, keys) == {key \in keys : LockOf[key] \notin keys /\ data[LockOf[key]] # Nil}
 
-\* Why a request for these keys has no effect; {} if it may proceed.
+\* Why a request for these keys has no effect; {} if it may proceed. The last line is today's protocol: an intent blocks the
+\* request. The first case applies only to old data.
 obstacleTo(shard, keys) ==
   IF ~ isConverted(shard) THEN IF takenAmong(shard.kv.data, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
   \* A client of the lock protocol would interpret "absent" as "aborted", so a converted shard refuses its names.

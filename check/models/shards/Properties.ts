@@ -86,6 +86,7 @@ export const ContentOf = (world: ShardedWorld, s: Shard): Content => {
   return served ?? frozen[0]?.content ?? InitShard
 }
 
+/** This property tests only old data: a shard with a ledger has no locks of the old lock protocol. */
 const LockedStays: Property = {
   name: "LockedStays",
   reads: "step",
