@@ -58,8 +58,7 @@ test.each([
   ["spec/Controller.tla", "event.response # Nil", 'Len("a") = 1', "expected a sequence"],
   ["spec/Vouch.tla", "s.currentTerm = term", "s.nothing = term", "a value has no field nothing"],
   ["spec/Vouch.tla", "s.currentTerm = term", "Vouches(s, term)", "Maximum call stack"],
-  // The preceding definition is evaluated first, and now ends with the indented one.
-  ["spec/Coordinator.tla", "Wanted(m) ==", " Wanted(m) ==", 'unexpected "Wanted"'],
+  ["spec/Coordinator.tla", "Wanted(m) ==", " Wanted(m) ==", "a definition must begin in the first column"],
   ["spec/Watch.tla", "Visible(g) ==", " Visible(g) ==", "a definition must begin in the first column"],
   // These values are computed only during the comparison.
   ["spec/Server.tla", "forAll({}, 0),", "[j \\in {id} |-> j + 1],", "expected a number"],
