@@ -394,8 +394,8 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G16",
     rule: "SKV.Freeze",
     title: "session ids restart when a shard migrates",
-    edits: [{ ...installed, to: "Table.set(g.shards, s, { ...content, opened: 0 })" }],
-    spec: [{ ...specInstalled, to: "!.shards = with(@, s, [content EXCEPT !.opened = 0])" }],
+    edits: [{ ...installed, to: "Table.set(g.shards, s, { ...content, opened: content.kv.restored?.epoch ?? 0 })" }],
+    spec: [{ ...specInstalled, to: "!.shards = with(@, s, [content EXCEPT !.opened = content.kv.restored.epoch])" }],
     expected: [{ model: "shards-open", name: "RefinesKV" }]
   },
   {
