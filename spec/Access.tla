@@ -5,28 +5,21 @@
 (* Each shard that `init` creates has a ledger (isConverted). A request for *)
 (* a key on which a transaction has an intent gets LOCKED, and has no       *)
 (* effect. A read of an expired key gets OVERDUE.                           *)
-(* Only old data has a shard without a ledger. Such a shard uses the old    *)
-(* lock protocol, which stores each lock in a key with a reserved name.     *)
-(* LockOf, isReserved and takenAmong exist only for that protocol.          *)
-(* Abstract on purpose: an obstacle does not name its transaction, only     *)
-(* locks have reserved names, and a scan lists a whole shard in one page. A *)
-(* scan waits for intents, but ignores the locks of the lock protocol.      *)
-EXTENDS Intents
+(* Only old data has a shard without a ledger, which LegacyLocks.tla        *)
+(* describes.                                                               *)
+(* Abstract on purpose: an obstacle does not name its transaction, and a    *)
+(* scan lists a whole shard in one page. A scan waits for intents, but      *)
+(* ignores the locks of the lock protocol.                                  *)
+EXTENDS Intents, LegacyLocks
 
-CONSTANT LockOf   \* [Key -> the key that stores its lock in the lock protocol; the key itself, if it has none]
-
-isReserved(name) == \E key \in Key : key # name /\ LockOf[key] = name
-
-\* The keys that the lock protocol has locked. A request that names a key's lock too is a part of the transaction.
-takenAmong(data, keys) == {key \in keys : LockOf[key] \notin keys /\ data[LockOf[key]] # Nil}
-
-\* Why a request for these keys has no effect; {} if it may proceed. The last line is today's protocol: an intent blocks the
-\* request. The first case applies only to old data.
+\* Why a request for these keys has no effect; {} if it may proceed. An intent on one of them blocks it. A client of the lock
+\* protocol would interpret "absent" as "aborted", so its names are refused.
 obstacleTo(shard, keys) ==
-  IF ~ isConverted(shard) THEN IF takenAmong(shard.kv.data, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
-  \* A client of the lock protocol would interpret "absent" as "aborted", so a converted shard refuses its names.
-  ELSE IF \E key \in keys : isReserved(key) THEN {[status |-> "RESERVED"]}
-  ELSE IF blockerOf(shard.ledger, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
+  IF isConverted(shard)
+    THEN IF \E key \in keys : isReserved(key) THEN {[status |-> "RESERVED"]}
+         ELSE IF blockerOf(shard.ledger, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
+  \* Only old data comes here.
+  ELSE IF takenAmong(shard.kv.data, keys) = {} THEN {} ELSE {[status |-> "LOCKED"]}
 
 \* A clear names no key and deletes them all, so every intent blocks it. It also waits for the shard's conversion, because
 \* the locks and commit records of the lock protocol are keys.

@@ -5,6 +5,7 @@ import type { Applied, Command, Stamped } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { Conditional, HasSkipped, IsUnchanged, Proposed, Sight, WrittenBy } from "../../../src/kv/WatchedKeys.ts"
 import type { Sighting, Version } from "../../../src/kv/WatchedKeys.ts"
+import { commandOf } from "./commandOf.ts"
 
 export interface WatchedKeysWorld {
   readonly log: ReadonlyArray<Stamped & { readonly name: string }>
@@ -54,14 +55,6 @@ export const Operations: Readonly<
   setAndDelete: { operation: swap([], [[K, null]], []), when: always },
   compare: { operation: swap([[K, "0"]], [["other", "0"]], []), when: [] }
 }
-
-const commandOf = (session: number, seq: number, operation: Operation): Command => ({
-  type: "command",
-  session,
-  seq,
-  first: seq,
-  operation
-})
 
 export const InitWorld = (servers: ReadonlyArray<string>, first: string): World => {
   const open = { time: 0, request: { type: "open", timeout: 9 }, name: "open" } as const

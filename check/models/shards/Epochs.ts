@@ -21,6 +21,7 @@ import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupState } from "../../../src/shards/Machine.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
+import { commandOf } from "../kv/commandOf.ts"
 
 type Kind = "session" | "token"
 
@@ -95,14 +96,6 @@ const logged = (isSharded: boolean, before: Content, request: Request, elapsed: 
 // The steps.
 
 const open: Request = { type: "open", timeout: 1000 }
-
-const commandOf = (session: number, seq: number, operation: Operation): Command => ({
-  type: "command",
-  session,
-  seq,
-  first: seq,
-  operation
-})
 
 export const ascending = (numbers: ReadonlyArray<number>): ReadonlyArray<number> =>
   [...new Set(numbers)].toSorted((a, b) => a - b)
