@@ -16,9 +16,9 @@ const events = (f: string, asked: string, answer: string = asked): string =>
   `{:process 0 :type :invoke :f :${f} :value ${asked}}\n{:process 0 :type :ok :f :${f} :value ${answer}}\n`
 
 test.each([
-  { name: "JSON lines", most: 150, input: python },
-  { name: "events", most: 165, input: events("write", "1") + events("read", "nil", "1") },
-  { name: "transactions", most: 220, input: events("txn", "[[:w 1 1]]") + events("txn", "[[:r 1 nil]]", "[[:r 1 1]]") }
+  { name: "JSON lines", most: 135, input: python },
+  { name: "events", most: 150, input: events("write", "1") + events("read", "nil", "1") },
+  { name: "transactions", most: 205, input: events("txn", "[[:w 1 1]]") + events("txn", "[[:r 1 nil]]", "[[:r 1 1]]") }
 ])("a tiny file of $name loads at most $most modules, and no package", ({ input, most }) => {
   const args = ["--import", hook, main, "verify", "-"]
   const { status, stderr } = spawnSync(process.execPath, args, { input, encoding: "utf8" })

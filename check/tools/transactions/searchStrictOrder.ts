@@ -1,5 +1,5 @@
 // The fallback for repeated values: the general search for a linearization, which needs no read to name its writer.
-import { decideLinearizability } from "../linearizability/check/check.ts"
+import { conclude, decideObjects } from "../linearizability/check/decisions.ts"
 import type { Operation } from "../linearizability/history/History.ts"
 import type { CheckResult } from "../linearizability/history/Result.ts"
 import { mapModel, mapOperations } from "./explain/asOneMap.ts"
@@ -37,11 +37,7 @@ export const searchStrictOrder = (
   const operations = inTime(() => mapOperations(history, new Deadline(end)))
   if (operations === undefined) return because(LATE)
   const check = (some: ReadonlyArray<Operation>): CheckResult =>
-    decideLinearizability(some, mapModel(history), {
-      explanations: false,
-      memoryBytes,
-      timeoutMs: end - performance.now()
-    })
+    conclude(decideObjects(some, mapModel(history), { memoryBytes, timeoutMs: end - performance.now() }))
 
   const { keys, verdict } = check(operations)
   const group = keys.find((found) => found.verdict === verdict)!

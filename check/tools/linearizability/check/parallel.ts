@@ -1,8 +1,10 @@
 // The same over several threads: they share the columns of the history, and each takes the next few objects that none has
 // taken, the largest first, until there are none.
 import { Worker } from "node:worker_threads"
-import { Checker, conclude } from "./check.ts"
-import type { CheckOptions, Decided } from "./check.ts"
+import type { CheckOptions } from "./check.ts"
+import { Checker } from "./Checker.ts"
+import type { Decided } from "./Checker.ts"
+import { loadAndConclude } from "./decisions.ts"
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -91,7 +93,7 @@ export class Threads {
       }
       for (const reply of await Promise.all(replies)) reply.objects.forEach((o, k) => (decided[o] = reply.decided[k]!))
     }
-    return conclude(checker, decided, explanations ? budget : undefined)
+    return await loadAndConclude({ checker, decided, budget: explanations ? budget : undefined })
   }
 
   async close(): Promise<void> {

@@ -5,8 +5,8 @@ import { History, isAnswered } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { objectsIn } from "../history/parts.ts"
 import type { CheckResult } from "../history/Result.ts"
-import { Checker } from "./check.ts"
 import type { CheckOptions } from "./check.ts"
+import { Checker } from "./Checker.ts"
 
 const FINER = "Use a finer clock, such as Number(process.hrtime.bigint())"
 

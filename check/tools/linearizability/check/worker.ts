@@ -1,7 +1,7 @@
 // A thread of `Threads`.
 import { parentPort } from "node:worker_threads"
-import { Checker } from "./check.ts"
-import type { Decided } from "./check.ts"
+import { Checker } from "./Checker.ts"
+import type { Decided } from "./Checker.ts"
 import { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { models } from "../models/index.ts"

@@ -1,7 +1,7 @@
 // Maelstrom's history.edn lacks the results of the final polls of a kafka run. The history.txt beside it has them.
 import { dirname, join } from "node:path"
 import { blocksOf } from "./blocks.ts"
-import { plainName, stored } from "./runs.ts"
+import { stored } from "./runs.ts"
 
 // Not imported, as in blocks.ts.
 const { closeSync, openSync, readSync, statSync } = process.getBuiltinModule("node:fs")
@@ -9,9 +9,9 @@ const { closeSync, openSync, readSync, statSync } = process.getBuiltinModule("no
 /** The final polls are among so many bytes at the end. */
 const TAIL = 1 << 18
 
-/** The file to read in place of `file`: the history.txt beside it if it lacks results of polls, or else itself. */
+/** The file to read in place of a history.edn: the history.txt beside it if it lacks results of polls, or else itself. */
 export const withPollResults = async (file: string, signal: AbortSignal | undefined): Promise<string> => {
-  const text = plainName(file) === "history.edn" ? stored(join(dirname(file), "history.txt")) : undefined
+  const text = stored(join(dirname(file), "history.txt"))
   if (text === undefined) return file
   try {
     const tail = file.endsWith(".gz") ? await unpackedTailOf(file, signal) : tailOf(file)

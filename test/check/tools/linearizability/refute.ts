@@ -1,5 +1,5 @@
 // The tests' oracle for an order that the checker has found. It is slow and plain, and uses no decision procedure.
-import { refuteByModel } from "../../../../check/tools/linearizability/check/check.ts"
+import { refuteByModel } from "../../../../check/tools/linearizability/check/Checker.ts"
 import { COMPLETED, History, show } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Model } from "../../../../check/tools/linearizability/history/Model.ts"
