@@ -5,6 +5,7 @@ import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
 import { makeConsistentCuts } from "../../../../src/shell/backup/ConsistentCut.ts"
 import type { ConsistentCuts, Source } from "../../../../src/shell/backup/ConsistentCut.ts"
+import { runOnVirtualTime } from "../../../support/virtualTime.ts"
 
 interface Group {
   index: number
@@ -22,7 +23,7 @@ const held = (story: (moments: ConsistentCuts, group: Group) => Generator<Effect
         : { type: "notLeader", leader: null }
     )
   }
-  return Effect.runPromise(Effect.scoped(Effect.gen(function*() {
+  return runOnVirtualTime(Effect.scoped(Effect.gen(function*() {
     const moments = yield* makeConsistentCuts((name) => name === "1" ? source : undefined)
     yield* Effect.gen(() => story(moments, group))
   })))

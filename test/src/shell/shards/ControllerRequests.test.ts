@@ -7,6 +7,7 @@ import type { Request } from "../../../../src/kv/Sessions.ts"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { makeControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
+import { runOnVirtualTime } from "../../../support/virtualTime.ts"
 import { Controller } from "./InMemoryController.ts"
 
 const isCas = (request: Request) => request.type === "command" && request.operation.op === "cas"
@@ -16,7 +17,7 @@ const isWrite = (request: Request) =>
   request.type === "command" && isCas(request) && /^\d+$/.test(keysOf(request.operation)[0]!)
 
 const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
-  Effect.runPromise(Effect.gen(function*() {
+  runOnVirtualTime(Effect.gen(function*() {
     const { grant } = yield* makeControllerRequests({
       replica: controller.replica,
       catalogue: new ConfigCache(4),
@@ -94,12 +95,12 @@ test("the latest configuration is read through the log, and not from the stale s
   const remembered = Effect.succeed({ state: controller.state, index: 0, term: 1, leader: "s1" })
   await grant(controller, { type: "join", groups: [1] }, { type: "join", groups: [2] })
   const cutOff = { ...controller.replica, applied: remembered }
-  const { latest } = await Effect.runPromise(
-    makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] })
-  )
-  expect(await Effect.runPromise(latest)).toMatchObject({ type: "done", config: { num: 2 } })
-  controller.instead = () => ({ type: "unreachable", reason: "cut off" })
-  expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })
+  await runOnVirtualTime(Effect.gen(function*() {
+    const { latest } = yield* makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] })
+    expect(yield* latest).toMatchObject({ type: "done", config: { num: 2 } })
+    controller.instead = () => ({ type: "unreachable", reason: "cut off" })
+    expect(yield* latest).toMatchObject({ type: "notDone" })
+  }))
 })
 
 test("a server whose disk has stalled replies without waiting for its log", async () => {

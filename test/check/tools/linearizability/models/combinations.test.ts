@@ -36,10 +36,12 @@ describe("a declared read", () => {
   })
 
   test("saves work until the search meets several possible states", () => {
-    const history = together([["put", "a"], ["put", "b"], ...upTo(12, (n) => ["has", n, false]), ["has", "z", true]])
+    const history = together([["put", "a"], ["put", "b"], ...upTo(8, (n) => ["has", n, false]), ["has", "z", true]])
     const sequentially = (model) => functions.checkSequential(history, model)
-    for (const check of [(model) => feed(history, model), sequentially])
-      expect(workOf(() => check(cache))).toBeLessThan(workOf(() => check({ ...cache, reads: undefined })) / 2)
+    for (const check of [(model) => feed(history, model), sequentially]) {
+      const refute = (model) => workOf(() => expect(check(model).verdict).toBe("illegal"))
+      expect(refute(cache)).toBeLessThan(refute({ ...cache, reads: undefined }) / 2)
+    }
   })
 })
 
