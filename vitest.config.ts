@@ -18,8 +18,8 @@ const reloading: Record<string, Array<string>> = {
   slow: ["test/check/models/proof/symbolic/faithful.slow.test.ts"]
 }
 
-/** The quick files that also have long cases, which only the slow tier runs (test/support/tier.ts). */
-const withLongCases = globSync("test/**/*.test.ts", { cwd: import.meta.dirname })
+/** The quick files that also have slow cases, which only the slow tier runs (test/support/tier.ts). */
+const withSlowCases = globSync("test/**/*.test.ts", { cwd: import.meta.dirname })
   .filter((file) => readFileSync(join(import.meta.dirname, file), "utf8").includes('/support/tier.ts"'))
 
 /** Node imports these itself: Vite makes each use of an import a call, which slows searches and simulations. */
@@ -27,7 +27,7 @@ const sources = new RegExp(`^${RegExp.escape(import.meta.dirname)}/(src|check|en
 
 const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Array<TestProjectInlineConfiguration> => {
   const env = { LOCKSTEP_HANG_LIMIT_MS: String(timeoutMs), LOCKSTEP_TIER: name }
-  const include = name === "slow" ? [files, ...withLongCases] : [files]
+  const include = name === "slow" ? [files, ...withSlowCases] : [files]
   const tier = { env, maxWorkers, testTimeout: timeoutMs, hookTimeout: timeoutMs, sequence: { groupOrder: n + 1 } }
   // Otherwise a process runs many files, and imports Effect once. The slow files would fill its heap, and a search in a
   // later file would end as undecided.
@@ -43,6 +43,7 @@ const projects = tiers.flatMap(({ name, files, maxWorkers, timeoutMs }, n): Arra
 export default defineConfig({
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**"],
+    tags: [{ name: "long", description: "A test in a quick file that `npm test` leaves out (test/support/long.ts)" }],
     setupFiles: ["test/support/setup.ts"],
     reporters: [...configDefaults.reporters, new Summary()],
     // A shared server would give one project the modules that it has prepared for another.

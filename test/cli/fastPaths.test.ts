@@ -11,6 +11,7 @@ import { flagNameOf, parseQuickly } from "../../cli/common/FlagTable.ts"
 import { fullFlags, plainValues } from "../../cli/common/fullFlags.ts"
 import { verifyFlags } from "../../cli/common/verifying.ts"
 import { exploreFlags } from "../../cli/protocols/exploreFlags.ts"
+import { long } from "../support/long.ts"
 
 const parseFully = async (table, args) => {
   let parsed = "refused"
@@ -41,6 +42,7 @@ const argumentsFor = (table) => {
 
 test.each([["verify", verifyFlags], ["explore", exploreFlags]])(
   "both parsers of %s give the same values, for each of its flags",
+  long,
   async (_, table) => {
     const compared = new Set()
     await fc.assert(

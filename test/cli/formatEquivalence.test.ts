@@ -8,6 +8,7 @@ import type { VerifyFlags } from "../../cli/common/verifying.ts"
 import { flagsOf } from "../../cli/quickly.ts"
 import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
 import type { Json } from "../../entries/linearizability.ts"
+import { long } from "../support/long.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
 const folder = temporaryDirectory()
@@ -142,6 +143,7 @@ const outcomes = ["ok", "ok", "ok", "ok", "fail", "info"] as const
 
 test.each([undefined, "serializable", "read-committed"] as const)(
   "level %s: a history has the same verdict in every format",
+  long,
   async (level) => {
     const seen = new Set<string>()
     for (const seed of seeds) {

@@ -9,6 +9,7 @@ import { execFileSync, spawnSync } from "../../check/tools/support/childProcess.
 import { backUp, start } from "../../entries/replica.ts"
 import { framesOfState } from "../../src/shell/backup/BackupFile.ts"
 import { counter } from "../src/replica/server/Site.ts"
+import { long } from "../support/long.ts"
 import { main } from "../support/Program.ts"
 import { temporaryDirectory } from "../support/temporary.ts"
 
@@ -62,7 +63,7 @@ describe.each([
       .toEqual([true, true, true])
   })
 
-  test("replaces a link but not its target, and a file in a linked directory", async () => {
+  test("replaces a link but not its target, and a file in a linked directory", long, async () => {
     const directory = temporaryDirectory()
     const [latest, linked, monday] = ["latest", "linked", "monday"].map((name) => join(directory, name))
     await writeTo(monday)

@@ -30,11 +30,13 @@ export class Summary implements Reporter {
   }
 
   onTestRunEnd(modules: ReadonlyArray<TestModule>): void {
+    const { tagsFilter, testNamePattern } = this.#vitest.config
     const allowed: Array<string> = []
     const others: Array<string> = []
     for (const test of modules.flatMap((module) => [...module.children.allTests("skipped")])) {
-      // Vitest also reports the tests that `-t` leaves out as skipped.
-      if (this.#vitest.config.testNamePattern?.test(test.fullName) === false) continue
+      // Vitest also reports the tests that `-t` or `--tagsFilter` leaves out as skipped.
+      if (testNamePattern?.test(test.fullName) === false) continue
+      if (tagsFilter?.includes(test.tags.includes("long") ? "!long" : "long")) continue
       const name = `${test.module.relativeModuleId} > ${test.fullName}`
       const reason = allowedSkips.find(([pattern]) => pattern.test(name))?.[1]
       const result = test.result()
@@ -46,6 +48,7 @@ export class Summary implements Reporter {
     this.#print("Slowest files", slowest(modules))
     this.#print("Skipped, as test/support/summary.ts allows", allowed)
     this.#print(isStrict ? "FAILED: LOCKSTEP_STRICT=1 forbids these skips" : "Skipped", others)
+    if (tagsFilter?.includes("!long")) this.#vitest.logger.log("To run the long tests: npm test -- --long")
     this.#vitest.logger.log(`LOCKSTEP_SEED=${seed}`)
   }
 

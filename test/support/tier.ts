@@ -1,5 +1,5 @@
 /**
- * Long cases in a quick test file. A file that imports this one runs in the slow tier too, and only there at full size.
+ * Slow cases in a quick test file. A file that imports this one runs in the slow tier too, and only there at full size.
  * vitest.config.ts finds such files by that import.
  */
 import { test } from "vitest"
@@ -10,6 +10,6 @@ const isSlowTier = process.env["LOCKSTEP_TIER"] === "slow"
 export const sized = <A>(quick: A, slow: A): A => isSlowTier ? slow : quick
 
 /** A test that exists only in the slow tier. Its file must keep a short case of the same kind. */
-export const longTest = (name: string, run: () => unknown): void => {
+export const slowTest = (name: string, run: () => unknown): void => {
   if (isSlowTier) test(name, run)
 }

@@ -9,6 +9,7 @@ import { compareRates, compareTimes, figure, tableOf } from "../../../bench/page
 import type { Case } from "../../../bench/page/sections/Section.ts"
 import { sections } from "../../../bench/page/allSections.ts"
 import { spawnSync } from "../../../check/tools/support/childProcess.ts"
+import { long } from "../../support/long.ts"
 
 const root = join(import.meta.dirname, "../../..")
 const read = (page: string): string => readFileSync(join(root, page), "utf8")
@@ -146,7 +147,7 @@ describe("a saved run", () => {
   })
 })
 
-test("the command reports a missing tool with exit code 4", () => {
+test("the command reports a missing tool with exit code 4", long, () => {
   const { status, stderr } = spawnSync(process.execPath, ["bench/page/main.ts", "--quick", "--only", "slow-disk"], {
     cwd: root,
     env: { ...process.env, PATH: "" },

@@ -18,6 +18,7 @@ import type { Call, Promised } from "../../../check/models/kv/KV.ts"
 import { worldLines } from "../../../check/models/kv/Notation.ts"
 import { properties } from "../../../check/models/kv/Properties.ts"
 import type { KVWorld } from "../../../check/models/kv/ReplicatedKV.ts"
+import { long } from "../../support/long.ts"
 
 const modelNamed = (name: string): KVSpec => kvModels().find((spec) => spec.name === name)!
 
@@ -87,7 +88,7 @@ describe("models of the map", () => {
     expect(actions.filter((name) => !all.some(({ mustReach }) => mustReach.includes(name)))).toEqual([])
   })
 
-  it("worlds are the same when they have been written in TLA+ and read again", async () => {
+  it("worlds are the same when they have been written in TLA+ and read again", long, async () => {
     for (const name of ["kv-expiry", "kv-failover"]) {
       const spec = modelNamed(name)
       const { graph } = await explore({ ...kvModel(spec), properties: [], mustReach: [] })

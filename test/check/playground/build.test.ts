@@ -10,6 +10,7 @@ import { compileRules, linkRules } from "../../../check/playground/page/engine/R
 import { playgroundData, playgroundPage } from "../../../check/playground/playgroundPage.ts"
 import { ruleFiles, specFileOf } from "../../../check/playground/ruleFiles.ts"
 import { Random } from "../../../check/tools/support/Random.ts"
+import { long } from "../../support/long.ts"
 import { sized } from "../../support/tier.ts"
 
 const page = await playgroundPage()
@@ -71,7 +72,7 @@ describe("On random runs, the page's rules take the steps of src, with and witho
     ["model kv-retry", ["kv/Sessions", "kv/Client"]],
     ["model shards-move", ["shards/Group"]],
     ["model transactions", ["shards/Intents", "shards/Coordinator"]]
-  ])("%s", (setup, files) => {
+  ])("%s", long, (setup, files) => {
     const called = new Set<string>()
     for (let seed = 0; seed < sized(2, 4); seed++) {
       const random = new Random(seed)

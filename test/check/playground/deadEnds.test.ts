@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest"
 import { findWay } from "../../../check/playground/page/lessons/findWay.ts"
 import { whyUnreachable } from "../../../check/playground/page/lessons/isSolved.ts"
 import { runTo } from "../../../check/playground/search/Run.ts"
-import { longTest, sized } from "../../support/tier.ts"
+import { long } from "../../support/long.ts"
+import { slowTest, sized } from "../../support/tier.ts"
 import { challengeIds, challengeOf, deliverAll, randomSteps } from "./challenges.ts"
 
 /** The commands of a script, in which "all" is a press of Deliver all. */
@@ -73,7 +74,7 @@ describe("a dead end of a challenge", () => {
     expect(whyUnreachable(goal, after(commandsOf(id, script)), engine)).toContain(reason)
   })
 
-  it.each(sized(deadEnds.slice(0, 1), deadEnds))("%s has no way to the goal after %j", async (id, script) => {
+  it.each(sized(deadEnds.slice(0, 1), deadEnds))("%s has no way to the goal after %j", long, async (id, script) => {
     expect(await wayFrom(id, firstDeadEnd(id, commandsOf(id, script)))).toBeUndefined()
   })
 
@@ -89,7 +90,7 @@ describe("a dead end of a challenge", () => {
   })
 
   for (const id of new Set(deadEnds.map((row) => row[0]!))) {
-    longTest(`${id} has no way to the goal from the first one of a random run`, async () => {
+    slowTest(`${id} has no way to the goal from the first one of a random run`, async () => {
       // The random steps include no append.
       const first = id === "11b-apply-twice" ? [`client 2 append k "y" at s2`] : []
       const runs = Array.from({ length: 12 }, (_, seed) => randomSteps(id, seed, 40, first))

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { ruleFiles } from "../../../check/playground/ruleFiles.ts"
 import { suiteFor } from "../../../check/playground/search/bugs.ts"
+import { long } from "../../support/long.ts"
 import { playgroundData } from "../../support/Playground.ts"
 import { sized } from "../../support/tier.ts"
 import { edit, editsOf } from "./edits.ts"
@@ -32,7 +33,7 @@ describe("an edited rule", () => {
     expect(() => campaign(from, to)).toThrow(`Campaign returns a value of the wrong type: ${reason}`)
   })
 
-  it("passes the trial if only its layout has changed, whichever rule it is", () => {
+  it("passes the trial if only its layout has changed, whichever rule it is", long, () => {
     const spaced = (text: string): string => text.replaceAll(/^((export )?const \w+ = \()(?=[\w\n])/gm, "$1 ")
     const edits = Object.fromEntries(ruleFiles.map((each) => [each, spaced(data.texts[each]!)]))
     const { changes, engine, texts } = linkRules(data, { edits })

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest"
 import type { Moment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { findWay } from "../../../check/playground/page/lessons/findWay.ts"
 import { runTo } from "../../../check/playground/search/Run.ts"
-import { longTest } from "../../support/tier.ts"
+import { long } from "../../support/long.ts"
+import { slowTest } from "../../support/tier.ts"
 import { challengeIds, challengeOf, randomSteps, stepsAt } from "./challenges.ts"
 
 /** The first steps that take away what the task needs: a leader's term, a message, or a log's lack of an entry. */
@@ -36,12 +37,12 @@ describe("Hint", () => {
   })
 
   for (const id of challengeIds) {
-    longTest(`solves ${id} after every harmless first step, and misleads after no other`, async () => {
+    slowTest(`solves ${id} after every harmless first step, and misleads after no other`, async () => {
       for (const step of harmlessSteps(id)) expect.soft(await hinted(id, [step]), step).toBe("solved")
       for (const step of harmful[id] ?? []) expect.soft(await hinted(id, [step], 2 ** 20), step).not.toMatch("misled")
     })
 
-    longTest(`solves ${id} after a heartbeat or a duplicate in the middle of the solution`, async () => {
+    slowTest(`solves ${id} after a heartbeat or a duplicate in the middle of the solution`, async () => {
       const { after, solution } = challengeOf(id)
       const paths = solution.flatMap((_, n) => {
         const taken = solution.slice(0, n)
@@ -63,11 +64,11 @@ describe("Hint", () => {
     ["10b-stale-read", ["elect s2 by s3", "replicate s2 to s3", "crash s1"]],
     ["10b-stale-read", ["propose s1 y", "replicate s1 to s2 s3"]],
     ["15b-lost-update", ["release Anna"]]
-  ])("solves %s after %j", async (id, commands) => {
+  ])("solves %s after %j", long, async (id, commands) => {
     expect(await hinted(id, commands)).toBe("solved")
   })
 
-  it("solves 10b-stale-read after a timeout of s2 and any number of presses of Deliver all", async () => {
+  it("solves 10b-stale-read after a timeout of s2 and any number of presses of Deliver all", long, async () => {
     const { after, engine } = challengeOf("10b-stale-read")
     const taken = ["timeout s2"]
     for (let m = after(taken); m.inFlight.length > 0; m = after(taken)) {
@@ -81,7 +82,7 @@ describe("Hint", () => {
     expect(await hinted("15b-lost-update", commands)).toBe("impossible")
   })
 
-  longTest("calls the goal of a model impossible exactly if no sequence of its steps reaches it", async () => {
+  slowTest("calls the goal of a model impossible exactly if no sequence of its steps reaches it", async () => {
     const id = "15b-lost-update"
     const { after, engine, isSolvedAt } = challengeOf(id)
     const canBeSolved = (m: Moment): boolean => {

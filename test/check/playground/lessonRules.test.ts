@@ -9,6 +9,7 @@ import { Node } from "../../../check/playground/page/session/Node.ts"
 import { listedCalls } from "../../../check/playground/page/why/chooseCall.ts"
 import { ruleView, runsChanged } from "../../../check/playground/page/why/ruleView.ts"
 import { sentencesOf } from "../../../check/playground/page/why/sentencesOf.ts"
+import { long } from "../../support/long.ts"
 import { playgroundData } from "../../support/Playground.ts"
 import { readings } from "./readings.ts"
 import { specValues } from "./specValue.ts"
@@ -38,7 +39,7 @@ const shown = [...new Set(parts.map(({ mutant }) => mutant))].flatMap((mutant) =
 })
 
 describe("at every step of every lesson", () => {
-  it("a marked condition or name of the TLA+ evaluates to its mark", () => {
+  it("a marked condition or name of the TLA+ evaluates to its mark", long, () => {
     const wrong = new Map<string, string>()
     for (const { call, place, specValue, view: { tla } } of shown) {
       for (const mark of tla.marks) {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest"
 import type { Moment, RaftMoment } from "../../../check/models/scenarios/runner/Stepper.ts"
 import { networkMarksOf } from "../../../check/playground/page/stage/networkMarks.ts"
+import { long } from "../../support/long.ts"
 import { lessonIds, paragraphsOf } from "./paragraphs.ts"
 
 const marksAt = (m: RaftMoment, since: number): ReadonlyArray<string> =>
@@ -19,7 +20,7 @@ describe("the marks on the network", () => {
     expect(marksAt(m, since)).toEqual(marks)
   })
 
-  it("show a loss or an ignored request only where the text or a partition explains it", () => {
+  it("show a loss or an ignored request only where the text or a partition explains it", long, () => {
     const words = { lost: /\blos[te]|reaches (only|nobody|anyone)|crashes|without s\d/, ignored: /ignore/ }
     const unexplained = lessonIds.flatMap((id) =>
       paragraphsOf<Moment>(id).filter(({ m, since, text }) =>

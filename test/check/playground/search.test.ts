@@ -11,6 +11,7 @@ import { runSearch } from "../../../check/playground/search/runSearch.ts"
 import type { Found, Outcome, Request, Run } from "../../../check/playground/search/Search.ts"
 import { after } from "../../../check/playground/search/Space.ts"
 import { ruleFiles } from "../../../check/playground/ruleFiles.ts"
+import { long } from "../../support/long.ts"
 import { playgroundData } from "../../support/Playground.ts"
 
 const data = await playgroundData()
@@ -26,14 +27,14 @@ const found = async (request: Request, mutant?: string): Promise<Found> => {
 }
 
 describe("a search of the playground", () => {
-  it("names its bounds when it is complete", async () => {
+  it("names its bounds when it is complete", long, async () => {
     const { explorations, summary, verdict } = await searched({ from: [data.models["split-vote"]!] })
     expect(verdict).toBe("exhausted")
     expect(explorations).toMatchObject([{ states: data.models["split-vote"]!.distinct, status: "complete" }])
     expect(summary).toMatch(/no violation in [\d,]+ states, within these bounds: \d servers, terms ≤ \d/)
   })
 
-  it("is undecided if one exploration reaches the memory limit, although a later one is complete", async () => {
+  it("is undecided if one exploration reaches the memory limit, although a later one is complete", long, async () => {
     const outcome = await searched({ from: [data.models["snapshot"]!, data.models["one-server"]!], memory: 2 ** 20 })
     expect(outcome.explorations.map(({ status }) => status)).toEqual(["memory limit", "complete"])
     expect(outcome).toMatchObject({ verdict: "undecided", summary: expect.stringMatching(/^Undecided/) })
@@ -82,7 +83,7 @@ describe("a search of the playground", () => {
     expect((await found({ ...request, bounds: { recover: true } }, "E01")).commands).toEqual(["restart s1"])
   })
 
-  it("loses a committed entry from the middle of Figure 8 with C01, and not with the correct rules", async () => {
+  it("loses a committed entry from the middle of Figure 8 with C01, and not with the correct rules", long, async () => {
     let tree = openScenario(readFileSync("check/models/scenarios/figure-8.txt", "utf8"))
     while (tree.children.length === 1) tree = tree.children[0]!
     const request = {

@@ -14,6 +14,7 @@ import { lineChanges } from "../../../check/playground/page/why/lineChanges.ts"
 import { ruleView } from "../../../check/playground/page/why/ruleView.ts"
 import type { Listing } from "../../../check/playground/page/why/ruleView.ts"
 import { changesOf, sentenceOf } from "../../../check/playground/page/why/stepText.ts"
+import { long } from "../../support/long.ts"
 import { playgroundData } from "../../support/Playground.ts"
 
 const data = await playgroundData()
@@ -96,7 +97,7 @@ describe("the rule of a step", () => {
     expect(opened).toContain("Reconfigure")
   })
 
-  it("in all scenarios, every step of a server has a sentence and a rule in both languages", () => {
+  it("in all scenarios, every step of a server has a sentence and a rule in both languages", long, () => {
     const directory = new URL("../../../check/models/scenarios/", import.meta.url)
     const pending = readdirSync(directory)
       .filter((name) => name.endsWith(".txt"))

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest"
 import type { CoreOptions } from "../runs/driver/coreAdapter.ts"
 import { drive } from "../../../check/tools/driver/campaign/drive.ts"
+import { long } from "../../support/long.ts"
 import { withMutant } from "./withMutant.ts"
 import { stepsToLoss } from "../tools/driver/scenarios/playing.ts"
 
@@ -30,11 +31,15 @@ test("only long-figure-8 fills a message that holds dozens of entries", () =>
     expect(await stepsToLoss("long-figure-8", adapter, 3)).toBeLessThan(Infinity)
   }))
 
-test("a default campaign finds the mutant that commits an old entry by counting, and shows the loss", async () => {
-  expect(await withMutant("C01", {}, drive)).toMatchObject({
-    finding: { violation: { rule: "Fig2.L4" }, loss: { violation: { rule: "AppliedDiffers" } } }
-  })
-})
+test(
+  "a default campaign finds the mutant that commits an old entry by counting, and shows the loss",
+  long,
+  async () => {
+    expect(await withMutant("C01", {}, drive)).toMatchObject({
+      finding: { violation: { rule: "Fig2.L4" }, loss: { violation: { rule: "AppliedDiffers" } } }
+    })
+  }
+)
 
 test("an unknown mutant is an error", async () => {
   await expect(withMutant("Z99", {}, drive)).rejects.toThrow("no mutant Z99")

@@ -14,6 +14,7 @@ import { now } from "../../../src/wire/Timer.ts"
 import { checkLinearizable, kv } from "../../../entries/linearizability.ts"
 import { departures } from "../../../check/runs/simulation/replicas/Choices.ts"
 import { Chance } from "../../../check/runs/simulation/rules/Chance.ts"
+import { long } from "../../support/long.ts"
 import { callsOf, isTrue, plans } from "./Plans.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 import type { Fate } from "./ScriptedServers.ts"
@@ -280,7 +281,7 @@ describe("a window of commands", () => {
 describe("whatever becomes of its commands", () => {
   const clerk = makeClerk({ patience: 2_000 })
 
-  test("each takes effect once if it was answered, never if not done, and at most once if unknown; answers fit together", async () => {
+  test("each takes effect once if it was answered, never if not done, and at most once if unknown; answers fit together", long, async () => {
     await fc.assert(fc.property(plans, (plan) => {
       const calls = callsOf(plan, clerk)
       expect(calls.filter((one) => !isTrue(one))).toEqual([])

@@ -12,6 +12,7 @@ import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import type { Servers } from "../../../src/client/Servers.ts"
 import { checkLinearizable, kv } from "../../../entries/linearizability.ts"
+import { long } from "../../support/long.ts"
 import { callsOf, isTrue, plans } from "./Plans.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 import type { Fate } from "./ScriptedServers.ts"
@@ -102,7 +103,7 @@ describe("a pool", () => {
     expect([told, opened(servers)]).toEqual(["ac", 1])
   })
 
-  test("what callers are told is true, and their answers fit together, whatever becomes of the commands", async () => {
+  test("what callers are told is true, and their answers fit together, whatever becomes of the commands", long, async () => {
     const pool = Effect.scoped(Layer.build(layerClerks("s1", { patience: 2_000 }))).pipe(Effect.flatMap((context) => Effect.provideContext(Gateway, context)))
     await fc.assert(fc.property(plans, (plan) => {
       const calls = callsOf(plan, pool)

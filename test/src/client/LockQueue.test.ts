@@ -8,7 +8,7 @@ import { makeClerk, Unavailable } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
 import { queueKey } from "../../../src/client/LockQueue.ts"
 import { keysOf } from "../../../src/kv/Map.ts"
-import { longTest } from "../../support/tier.ts"
+import { slowTest } from "../../support/tier.ts"
 import { clusterKinds, keysIn, outcome, run } from "./lockServers.ts"
 import { ScriptedServers } from "./ScriptedServers.ts"
 
@@ -46,7 +46,7 @@ const mostOvertaken = Effect.fnUntraced(function*(clerks, jobMs, total) {
 describe.each(clusterKinds)("the waiters for a lock %s", (_, make) => {
   for (const workers of [2, 4, 16, 50]) {
     for (const jobMs of [0, 100, 3000]) {
-      const check = workers <= 4 || (workers === 16 && jobMs === 0) ? test : longTest
+      const check = workers <= 4 || (workers === 16 && jobMs === 0) ? test : slowTest
       check(
         `are overtaken at most ${2 * workers} times among ${workers} workers with jobs of ${jobMs} ms`,
         () =>

@@ -15,6 +15,7 @@ import { connect, ConnectionLost } from "../../../src/client/RespConnection.ts"
 import { Servers } from "../../../src/client/Servers.ts"
 import { bulk, CommandParser, encode, error } from "../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../src/wire/Resp.ts"
+import { long } from "../../support/long.ts"
 
 const never = 600_000
 
@@ -125,22 +126,26 @@ test("an interrupted attempt to connect leaves no socket open", async () => {
   expect(socket.destroyed).toBe(true)
 })
 
-test.each([3, 10])("a connection keeps nothing of the three requests of %i that it has answered", async (count) => {
-  setFlagsFromString("--expose-gc")
-  const collect = runInNewContext("gc") as () => void
-  const { address, held, sockets } = await heldServer()
-  await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
-    const { send } = yield* connect({ ...address, connectTimeout: never })
-    let replies = 0
-    const callers = Array.from({ length: count }, (_, n) => {
-      const tell = (): void => void replies++
-      send([`${n}`], tell)
-      return new WeakRef(tell)
-    })
-    yield* until(() => held.length === count)
-    sockets[0]!.write(held.slice(0, 3).join(""))
-    yield* until(() => replies === 3)
-    collect()
-    expect(callers.slice(0, 3).filter((caller) => caller.deref() !== undefined)).toEqual([])
-  })))
-})
+test.each([3, 10])(
+  "a connection keeps nothing of the three requests of %i that it has answered",
+  long,
+  async (count) => {
+    setFlagsFromString("--expose-gc")
+    const collect = runInNewContext("gc") as () => void
+    const { address, held, sockets } = await heldServer()
+    await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
+      const { send } = yield* connect({ ...address, connectTimeout: never })
+      let replies = 0
+      const callers = Array.from({ length: count }, (_, n) => {
+        const tell = (): void => void replies++
+        send([`${n}`], tell)
+        return new WeakRef(tell)
+      })
+      yield* until(() => held.length === count)
+      sockets[0]!.write(held.slice(0, 3).join(""))
+      yield* until(() => replies === 3)
+      collect()
+      expect(callers.slice(0, 3).filter((caller) => caller.deref() !== undefined)).toEqual([])
+    })))
+  }
+)

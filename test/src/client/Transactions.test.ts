@@ -18,6 +18,7 @@ import { RecoverIntent, RecoverRecord } from "../../../src/shards/Coordinator.ts
 import { EmptyLedger } from "../../../src/shards/Ledger.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { Finish, isReserved } from "../../../src/shards/LegacyLocks.ts"
+import { long } from "../../support/long.ts"
 import { Commit, LockKeys } from "../shards/lockProtocol.ts"
 import { onVirtualTime } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
@@ -179,6 +180,7 @@ const time = (most: number) => fc.integer({ min: 1, max: most })
 
 test.each(states)(
   "Transfers by many clients, some of which crash, preserve the total and leave no locks (%s)",
+  long,
   async (state) => {
     let [done, gone] = [0, 0]
     await fc.assert(
@@ -294,6 +296,7 @@ describe.each(states)("in %s shards", (state) => {
 
   test.each([[a, b], [b, a]])(
     "a renewal holds if it is acknowledged, whenever the old TTL runs out (%s, %s)",
+    long,
     (renewed, other) => {
       const seen = new Set<string>()
       for (let ttl = 1; ttl < 120; ttl++) {
@@ -311,7 +314,7 @@ describe.each(states)("in %s shards", (state) => {
     }
   )
 
-  test("a read of several shards sees one moment, although values change and change back", () => {
+  test("a read of several shards sees one moment, although values change and change back", long, () => {
     const servers = clusterWith(state)
     let turn = 0
     servers.latency = () => 1 + (turn++ * 7919) % 23

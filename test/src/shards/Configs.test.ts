@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest"
 import { change, holderOf, InitConfig, Join, Leave, Move, Rebalance, shardsOf } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId } from "../../../src/shards/Configs.ts"
 import { assignments, IsEven, Moves } from "../../../check/models/shards/ShardController.ts"
+import { long } from "../../support/long.ts"
 
 type Holder = Config["holder"]
 
@@ -27,7 +28,7 @@ const fewestMoves = (holder: Holder, groups: ReadonlyArray<GroupId>): number => 
 }
 
 describe("Rebalance", () => {
-  it("SC.Minimal: no balanced assignment needs fewer moves, from any assignment of 5 shards to 3 groups", () => {
+  it("SC.Minimal: no balanced assignment needs fewer moves, from any assignment of 5 shards to 3 groups", long, () => {
     let cases = 0
     for (const groups of subsets([1, 2, 3]).filter(({ length }) => length > 0)) {
       const even = assignments(5, groups).filter((holder) => IsEven(holder, groups))

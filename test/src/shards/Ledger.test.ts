@@ -21,6 +21,7 @@ import { ledgerFrom, ledgerText } from "../../../src/shards/LedgerEncoding.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
 import { lockOf, recordOf } from "../../../src/shards/LegacyLocks.ts"
+import { long } from "../../support/long.ts"
 import { Commit, LockKeys } from "./lockProtocol.ts"
 
 const machine = groupMachine(1, 2)
@@ -101,48 +102,52 @@ const requestOf = (type: string, operation: Swap, n: number, back: number): Tran
 
 const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value)) as A
 
-test("after any entries, a snapshot and a migration in rounds of small chunks give the same shard, of the same size", async () => {
-  const met = { intents: 0, records: 0, removals: 0 }
-  await fc.assert(
-    fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.integer({ min: 1, max: 60 }), (steps, size) => {
-      const log = new Log(true)
-      const target = groupMachine(2, 2)
-      let [sent, arrived, there, offset] = [InitShard, InitShard, target.init, 0] as [
-        Content,
-        Content,
-        typeof target.init,
-        number
-      ]
-      for (const [n, { back, elapsed, swap: operation, type }] of steps.entries()) {
-        const request = requestOf(type, operation, n + 1, back)
-        if (type === "command") log.command(operation, 1, elapsed)
-        else {
-          log.transact(request, 1, elapsed)
-          expect(plain(transactionIn(transactionArguments(request, (text) => text)))).toEqual(plain(request))
+test(
+  "after any entries, a snapshot and a migration in rounds of small chunks give the same shard, of the same size",
+  long,
+  async () => {
+    const met = { intents: 0, records: 0, removals: 0 }
+    await fc.assert(
+      fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.integer({ min: 1, max: 60 }), (steps, size) => {
+        const log = new Log(true)
+        const target = groupMachine(2, 2)
+        let [sent, arrived, there, offset] = [InitShard, InitShard, target.init, 0] as [
+          Content,
+          Content,
+          typeof target.init,
+          number
+        ]
+        for (const [n, { back, elapsed, swap: operation, type }] of steps.entries()) {
+          const request = requestOf(type, operation, n + 1, back)
+          if (type === "command") log.command(operation, 1, elapsed)
+          else {
+            log.transact(request, 1, elapsed)
+            expect(plain(transactionIn(transactionArguments(request, (text) => text)))).toEqual(plain(request))
+          }
+          expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
+          if (n % 3 > 0) continue
+          for (const { change } of partsOf(sent, log.content(), size)) {
+            const piece = pieceIn(pieceText({ shard: 1, num: 1, copy: 1, offset: offset++, done: false, change }))!
+            arrived = joined(arrived, piece.change)
+            there = target.apply(there, 1, {
+              type: "command",
+              term: 1,
+              value: target.encode({ type: "install", piece }, 0, there)
+            }).state
+            met.removals += Table.entries(change.ledger!.intents).filter(([, intent]) => intent === null).length
+          }
+          sent = log.content()
+          expect(arrived).toEqual(sent)
+          expect(there.bytes).toBe(log.state.bytes)
+          met.intents += sent.ledger!.intents.size
+          met.records += sent.ledger!.records.size
         }
-        expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
-        if (n % 3 > 0) continue
-        for (const { change } of partsOf(sent, log.content(), size)) {
-          const piece = pieceIn(pieceText({ shard: 1, num: 1, copy: 1, offset: offset++, done: false, change }))!
-          arrived = joined(arrived, piece.change)
-          there = target.apply(there, 1, {
-            type: "command",
-            term: 1,
-            value: target.encode({ type: "install", piece }, 0, there)
-          }).state
-          met.removals += Table.entries(change.ledger!.intents).filter(([, intent]) => intent === null).length
-        }
-        sent = log.content()
-        expect(arrived).toEqual(sent)
-        expect(there.bytes).toBe(log.state.bytes)
-        met.intents += sent.ledger!.intents.size
-        met.records += sent.ledger!.records.size
-      }
-    }),
-    { seed: 1, numRuns: 150 }
-  )
-  for (const count of Object.values(met)) expect(count).toBeGreaterThan(20)
-})
+      }),
+      { seed: 1, numRuns: 150 }
+    )
+    for (const count of Object.values(met)) expect(count).toBeGreaterThan(20)
+  }
+)
 
 test("entries with intents keep their stored encoding, with or without the stars of earlier releases", () => {
   const stored: ReadonlyArray<readonly [GroupRequest, string]> = [

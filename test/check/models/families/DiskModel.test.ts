@@ -15,8 +15,9 @@ import { compareModel, holds } from "../../../../check/models/compare/checkModel
 import { diskModel } from "../../../../check/models/families/DiskModel.ts"
 import { loadModels, specDirectory } from "../../../../check/models/table/load.ts"
 import { tlcModel } from "../../../../check/models/compare/TlcModel.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
-import { longTest } from "../../../support/tier.ts"
+import { slowTest } from "../../../support/tier.ts"
 
 const spec = loadModels().filter((model) => model.layer === "disk")[0]!
 const folder = temporaryDirectory()
@@ -34,7 +35,7 @@ test("spec/Disk.tla and check/models/disk/Disk.ts define the same, in the same o
   expect(DiskActions.map(({ name }) => name)).toEqual(specified.filter((name) => name.endsWith("Action")))
 })
 
-longTest("what TLC can't evaluate is no agreement", async () => {
+slowTest("what TLC can't evaluate is no agreement", async () => {
   const library = join(folder, "unevaluable")
   cpSync(fileURLToPath(specDirectory), library, { recursive: true })
   const edit = { file: "spec/Disk.tla", from: "Last(s) == s[Len(s)]", to: "Last(s) == s[Len(s) + 1]" }
@@ -65,7 +66,7 @@ describe("a mistake in the specification is found by its property", () => {
     writeFileSync(join(library, "Disk.tla"), mutate(title, edits.map(([from, to]) => ({ file, from, to })), read).get(file)!)
     return (await run(tlcModel(spec, { library, workers: 1, brief: true }))).violated
   }
-  test.each(mistakes)("%s", async (title, from, to, property) => {
+  test.each(mistakes)("%s", long, async (title, from, to, property) => {
     expect(await violatedWith(title, [[from, to]])).toBe(property)
   })
 

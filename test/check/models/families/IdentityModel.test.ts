@@ -12,7 +12,7 @@ import { explorerModel } from "../../../../check/models/families/Family.ts"
 import { defineIdentity } from "../../../../check/models/families/IdentityFamily.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import type { IdentitySpec } from "../../../../check/models/table/Table.ts"
-import { longTest } from "../../../support/tier.ts"
+import { slowTest } from "../../../support/tier.ts"
 
 const models = loadModels().filter((model): model is IdentitySpec => model.layer === "identity")
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8")
@@ -61,7 +61,7 @@ describe("a property detects the injected bug", () => {
     expect(await violatedIn("identity-five", "StartAction", start)).toContain("NothingIsForgotten")
   })
 
-  longTest("a moved data directory is admitted on the same conditions as a new one", async () => {
+  slowTest("a moved data directory is admitted on the same conditions as a new one", async () => {
     const welcome = (w: IdentityWorld, s: string) => {
       const { folder } = w.servers[s]!
       return outcomes("WelcomeAction")(folder.standing === "moved" ? withFolder(w, s, { standing: "new" }) : w, s)

@@ -9,6 +9,7 @@ import { parseValue } from "../../../../check/tools/tlc/Value.ts"
 import type { TlaRecord } from "../../../../check/tools/tlc/Value.ts"
 import { actions } from "../../../../check/models/kv/KV.ts"
 import { worldLines } from "../../../../check/models/shards/StateText.ts"
+import { long } from "../../../support/long.ts"
 
 const small = ["shards-move", "shards-expiry", "shards-gain", "shards-down", "shards-ahead", "shards-ahead-leaders"]
 
@@ -33,7 +34,7 @@ describe.each(shardsModels().filter(({ name }) => small.includes(name)))("$name"
     expect(taken).toBe(graph.size)
   })
 
-  it("each state survives encoding to TLA+ and decoding, and no two states print alike", async () => {
+  it("each state survives encoding to TLA+ and decoding, and no two states print alike", long, async () => {
     const { graph } = await explored
     const texts = new Set<string>()
     for (let n = 0; n < graph.size; n++) {

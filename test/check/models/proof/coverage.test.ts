@@ -5,6 +5,7 @@ import { obligations } from "../../../../check/models/proof/obligations/index.ts
 import { inputsDigest } from "../../../../check/models/proof/pin.ts"
 import { prove } from "../../../../check/models/proof/prove.ts"
 import { unprovedRules, utilities } from "../../../../check/models/proof/unproved.ts"
+import { long } from "../../../support/long.ts"
 import { edited, read } from "./edited.ts"
 
 const loop = "src/shell/replica/Loop.ts"
@@ -53,7 +54,7 @@ describe("the list of rules", () => {
     ["a helper that is exported again", [inLoop(`export { Campaign } from ${election}`)], /imports Campaign/],
     ["a dynamic import", [inLoop(`const f = () => import(${election})`)], /the server imports/],
     ["a function of the models", [inLoop(`import { Settle } from "../../raft/World.ts"`)], /imports Settle/]
-  ])("refuses %s", (_, edits, reason) => expect(() => checkCoverage(edited(...edits))).toThrow(reason))
+  ])("refuses %s", long, (_, edits, reason) => expect(() => checkCoverage(edited(...edits))).toThrow(reason))
 
   test("refuses a function in a new module, even under the name of a proved rule", () => {
     const file = "src/raft/Fast.ts"
@@ -130,7 +131,7 @@ describe("a parameter", () => {
     [`mode = "joint"`, `mode === "single"`],
     ["options = { atOnce: false }", "options.atOnce"],
     ["skips = (): boolean => false", "skips()"]
-  ])("that the specification lacks is refused: %s, used as %s", (parameter, test) => {
+  ])("that the specification lacks is refused: %s, used as %s", long, (parameter, test) => {
     expect(() => changing(parameter, test)).toThrow(/Membership.ts:\d+: the result depends on the parameter/)
   })
 
@@ -154,7 +155,7 @@ describe("a parameter", () => {
     expect(translate("ApplyAction", ["src/raft/Commit.ts", "Apply = (s: Server)", head]).length).toBeGreaterThan(0)
   })
 
-  test("that is not used, or has a literal default and is arbitrary, is accepted", () => {
+  test("that is not used, or has a literal default and is arbitrary, is accepted", long, () => {
     expect(changing('reason = "none"', "false").length).toBeGreaterThan(0)
     expect(snapshot("index = 0").length).toBeGreaterThan(0)
   })

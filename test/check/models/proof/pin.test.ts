@@ -3,6 +3,7 @@ import { expect, test } from "vitest"
 import { parts } from "../../../../check/models/proof/obligations/index.ts"
 import { inputsDigest, loadPin, staleParts } from "../../../../check/models/proof/pin.ts"
 import { projectSources } from "../../../../check/models/proof/projectSources.ts"
+import { long } from "../../../support/long.ts"
 
 const current = Object.fromEntries(parts.map((part) => {
   const { files } = loadPin()![part]!
@@ -25,9 +26,9 @@ test.each<[string, ReadonlyArray<string>]>([
   ["spec/ShardController.tla", []],
   ["spec/MCRaft.tla", []],
   ["src/shards/Sizes.ts", []]
-])("an edit of %s makes these pins stale: %j", (file, stale) => expect(staleWith(file, "x\n")).toEqual(stale))
+])("an edit of %s makes these pins stale: %j", long, (file, stale) => expect(staleWith(file, "x\n")).toEqual(stale))
 
-test("the pins cover Z3's version, and no comment of the specification", () => {
+test("the pins cover Z3's version, and no comment of the specification", long, () => {
   expect(staleParts(current, projectSources, "0.0.0")).toEqual(parts)
   expect(staleWith("spec/Commit.tla", "\\* a comment\n")).toEqual([])
 })

@@ -1,6 +1,7 @@
 // Goal: the result names all unproved code around the rules of sessions. Method: new wrappers, by each kind of import.
 import { expect, test } from "vitest"
 import { uncoveredIn } from "../../../../check/models/proof/uncovered.ts"
+import { long } from "../../../support/long.ts"
 import { edited } from "./edited.ts"
 
 test("the unproved wrappers are named, and the proved one is not", () => {
@@ -24,7 +25,7 @@ test.each([
   `import { Serve } from "../../shards/Group.ts"\nclass wrapper { run() { Serve() } }`,
   `const wrapper = () => import("../../kv/Sessions.ts")`,
   `const wrapper = (machine) => ({ ...machine, apply: (state) => ({ state }) })`
-])("a new wrapper is named: %j", (text) => {
+])("a new wrapper is named: %j", long, (text) => {
   const sources = edited(["src/shell/replica/Loop.ts", "import { Handle } from", `${text}\nimport { Handle } from`])
   expect(uncoveredIn(sources).around).toContain("src/shell/replica/Loop.ts:wrapper")
 })

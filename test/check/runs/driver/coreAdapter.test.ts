@@ -1,6 +1,7 @@
 import { expect, test } from "vitest"
 import { coreAdapter } from "./coreAdapter.ts"
 import { drive } from "../../../../check/tools/driver/campaign/drive.ts"
+import { long } from "../../../support/long.ts"
 
 const always = ["acked", "snapshotsTaken", "snapshotsInstalled", "truncations", "restarts", "lost"] as const
 
@@ -10,7 +11,7 @@ test.each(
     ["connections", ["cuts"]],
     ["calls", ["reordered"]]
   ] as const
-)("random runs of the core on %s exercise every fault, and violate no rule", async (transport, faults) => {
+)("random runs of the core on %s exercise every fault, and violate no rule", long, async (transport, faults) => {
   const report = await drive(coreAdapter({ transport }), { runs: 60, scenario: "none" })
   expect(report).toMatchObject({ verdict: "passed" })
   expect([...always, ...faults].filter((name) => report.summary[name] === 0)).toEqual([])

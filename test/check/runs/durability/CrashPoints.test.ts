@@ -4,16 +4,17 @@ import { describe, expect, test } from "vitest"
 import type { Effect } from "../../../../src/shell/replica/Perform.ts"
 import { perform } from "../../../../src/shell/replica/Perform.ts"
 import { crashPoints, crashSpec, whileSaving } from "../../../../check/runs/durability/CrashPoints.ts"
-import { longTest } from "../../../support/tier.ts"
+import { long } from "../../../support/long.ts"
+import { slowTest } from "../../../support/tier.ts"
 
-longTest("every run of up to 8 events with a crash at every point: 15,538 crash states, of every kind", async () => {
+slowTest("every run of up to 8 events with a crash at every point: 15,538 crash states, of every kind", async () => {
   const found = await crashPoints(crashSpec, 8)
   expect(found.violation).toBe(undefined)
   expect([found.worlds, found.crashes, found.crashStates]).toEqual([30_189, 70_944, 15_538])
   expect(Object.values(found.kinds).every((count) => count > 0)).toBe(true)
 })
 
-test("a leader that sends while it saves loses entries that it has sent, and no property is violated", async () => {
+test("a leader that sends while it saves loses entries that it has sent, and no property is violated", long, async () => {
   const found = await crashPoints(crashSpec, 8, whileSaving)
   expect(found.violation).toBe(undefined)
   expect([found.crashStates, found.tailsLost]).toEqual([15_964, 216])

@@ -22,6 +22,7 @@ import type { Application } from "../../../../check/runs/fuzz/HistoryProperties.
 import { realParts } from "../../../../check/runs/fuzz/Run.ts"
 import { StateProperties, violatedNow } from "../../../../check/runs/fuzz/StateProperties.ts"
 import { weathers } from "../../../../check/runs/fuzz/Weather.ts"
+import { long } from "../../../support/long.ts"
 
 const changeOf = (taken: Taken): Change => ({
   taken,
@@ -101,7 +102,7 @@ const wrongs: Readonly<Record<string, (s: Server, others: ReadonlyArray<Server>)
 describe("after a step that no rule allows, the incremental checks say what the definitions say", () => {
   const violated = new Map<string, number>()
   for (const [name, wrong] of Object.entries(wrongs)) {
-    it(`a server ${name}`, () => {
+    it(`a server ${name}`, long, () => {
       let compared = 0
       for (const servers of [3, 5]) {
         for (let weather = 0; weather < weathers.length; weather++) {

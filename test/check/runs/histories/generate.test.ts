@@ -17,6 +17,7 @@ import { medium } from "../../../../check/runs/histories/shapes.ts"
 import { simulate } from "../../../../check/runs/histories/objects/simulate.ts"
 import type { Settings } from "../../../../check/runs/histories/objects/simulate.ts"
 import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const folder = temporaryDirectory()
@@ -92,7 +93,7 @@ describe.each(Object.keys(objects) as ReadonlyArray<ObjectName>)("%s", (model) =
     expect(histories.filter(({ history }) => history.filter(overlap).length > 3).length).toBeGreaterThan(50)
   })
 
-  test.each<Fault>(objects[model].faults)("fault %s shows", (fault) => {
+  test.each<Fault>(objects[model].faults)("fault %s shows", long, (fault) => {
     const planted = short(model, { fault, at: 0.3 }).filter((run) => run.planted === 1)
     const illegal = planted.filter(({ history }) => !isLinearizable(history, model))
     expect(illegal.length).toBeGreaterThan(5)

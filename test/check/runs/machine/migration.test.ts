@@ -3,6 +3,7 @@ import * as Schema from "effect/Schema"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { defineMachine, simulate } from "../../../../entries/replica.ts"
+import { long } from "../../../support/long.ts"
 
 const v1 = defineMachine({
   name: "counter",
@@ -46,7 +47,7 @@ const options = { commands: fc.oneof(numbers, fc.constant("reset" as const)), se
 const finding = (property: string, message: string) => ({ property, message: expect.stringContaining(message) })
 
 describe("a correct migration", () => {
-  it("is simulated by default, and invariants see only migrated states", async () => {
+  it("is simulated by default, and invariants see only migrated states", long, async () => {
     const result = await simulate(v2, { ...options, invariants: { whole: ({ cents }) => cents % 100 === 0 } })
     expect(result.commandsInBothVersions).toBeGreaterThan(0)
     expect(result.commands).toBeGreaterThan(result.commandsInBothVersions)
@@ -56,7 +57,7 @@ describe("a correct migration", () => {
   it.each([
     ["replace all commands", {}],
     ["follow another one in the same upgrade", { machine: v1 }]
-  ])("may %s", async (_, from) => {
+  ])("may %s", long, async (_, from) => {
     const result = await simulate(v3, { ...options, commands: keys, previous: { ...from, commands: numbers } })
     expect(result.commandsInBothVersions).toBeGreaterThan(0)
   })

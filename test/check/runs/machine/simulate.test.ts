@@ -10,6 +10,7 @@ import { runInNewContext } from "node:vm"
 import { describe, expect, it, vi } from "vitest"
 import { defineMachine, simulate, SimulationError } from "../../../../entries/replica.ts"
 import type { ApplyContext } from "../../../../entries/replica.ts"
+import { long } from "../../../support/long.ts"
 
 const seats = defineMachine({
   name: "seats",
@@ -50,7 +51,7 @@ const failure = async (simulation: Promise<unknown>): Promise<SimulationError> =
 }
 
 describe("a correct machine", () => {
-  it("passes, and the result counts the events of the runs", async () => {
+  it("passes, and the result counts the events of the runs", long, async () => {
     const invariants = {
       atMostFull: (state: object) => Object.keys(state).length <= 4,
       onlyAsserts: (state: object) => {
@@ -95,7 +96,7 @@ describe("a correct machine", () => {
     }
   })
 
-  it("may throw what mayThrow accepts", async () => {
+  it("may throw what mayThrow accepts", long, async () => {
     const machine = counter((state, add, context) => {
       if (add > 7) throw new RangeError("too much")
       return adds(state, add, context)
@@ -234,17 +235,17 @@ describe("a violated invariant", () => {
     ["is violated by { total: 1 }", ({ total }: Total) => total === 0 ? Result.succeed(undefined) : Result.fail(total)],
     ["returns an Effect", () => Effect.succeed(false)],
     ["returns a promise", (async () => false) as never]
-  ])("is reported: %s", async (message, holds) => {
+  ])("is reported: %s", long, async (message, holds) => {
     expect((await failure(simulate(counter(adds), { ...options, invariants: { holds } }))).message).toContain(message)
   })
 
-  it("is found if it takes an hour of log time", async () => {
+  it("is found if it takes an hour of log time", long, async () => {
     const machine = counter((_, __, { time }) => [{ total: time }, null])
     const error = await failure(simulate(machine, { ...options, invariants: { early: ({ total }) => total < 3600e3 } }))
     expect(error.commands).toHaveLength(1)
   })
 
-  it("is shrunk on the cluster if it needs entries between the commands", async () => {
+  it("is shrunk on the cluster if it needs entries between the commands", long, async () => {
     const machine = defineMachine({
       ...counter(adds),
       state: Schema.Struct({ total: Schema.Number, gap: Schema.Number }),
@@ -260,7 +261,7 @@ describe("a rolling upgrade", () => {
   const previous = { machine: counter(adds), commands }
   const doubles: Apply = (state, add, context) => adds(state, 2 * add, context)
 
-  it("passes with a new command, a new field, and new behaviour from the new version on", async () => {
+  it("passes with a new command, a new field, and new behaviour from the new version on", long, async () => {
     const machine = defineMachine({
       name: "counter",
       version: 2,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest"
 import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import type { Model } from "../../../../check/tools/explorer/Model.ts"
+import { long } from "../../../support/long.ts"
 import { grid, heard, lossyCounter, model, tokenRing } from "./toys.ts"
 
 const resultOf = async <A, M, G>(toy: Model<A, M, G>) => (await explore(toy)).result
@@ -323,7 +324,7 @@ describe("stopping", () => {
     expect(result.distinct).toBeGreaterThanOrEqual(worlds)
   })
 
-  test("a signal stops the search, with what was found so far and its progress", async () => {
+  test("a signal stops the search, with what was found so far and its progress", long, async () => {
     const controller = new AbortController()
     const seen: Array<number> = []
     const { result } = await explore(large, {

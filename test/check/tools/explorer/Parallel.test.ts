@@ -3,6 +3,7 @@ import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import type { Model } from "../../../../check/tools/explorer/Model.ts"
 import { modelFrom, type ModelRef } from "../../../../check/tools/explorer/ModelRef.ts"
 import { exploreInParallel } from "../../../../check/tools/explorer/Parallel.ts"
+import { long } from "../../../support/long.ts"
 import { grid, lossyCounter, soonViolated, tokenRing } from "./toys.ts"
 
 const toy = (name: string, args: unknown): ModelRef => ({ module: new URL("toys.ts", import.meta.url).href, export: name, args })
@@ -23,7 +24,7 @@ describe("several threads", () => {
     ["a token ring", toy("tokenRing", { size: 3, hops: 10 }), tokenRing({ size: 3, hops: 10 }) as never],
     ["a violated model", toy("soonViolated", { never: 7, to: 12 }), soonViolated({ never: 7, to: 12 }) as never],
     ["a model that misses something", toy("soonViolated", { never: 50, to: 12 }), soonViolated({ never: 50, to: 12 }) as never]
-  ])("find in %s what one thread finds", async (_, ref, model) => {
+  ])("find in %s what one thread finds", long, async (_, ref, model) => {
     const expected = essence((await explore(model)).result)
     for (const threads of [1, 2, 3]) expect(essence(await exploreInParallel(ref, threads))).toEqual(expected)
   })
@@ -45,7 +46,7 @@ describe("several threads", () => {
     expect(result.depth).toBe(result.levels + 1)
   })
 
-  test("a signal stops them", async () => {
+  test("a signal stops them", long, async () => {
     const controller = new AbortController()
     const result = await exploreInParallel(toy("grid", { actors: 3, to: 200 }), 2, {
       signal: controller.signal,

@@ -5,12 +5,13 @@ import { vocabularies } from "../../../../check/runs/histories/linearizability/v
 import { decideLinearizability } from "../../../../check/tools/linearizability/check/check.ts"
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import { Threads } from "../../../../check/tools/linearizability/check/parallel.ts"
+import { long } from "../../../support/long.ts"
 
 const threads = new Threads(3)
 afterAll(() => threads.close())
 
 // Goal: threads decide as one does. Method: many small objects, so that each thread gets some; also on a history after another.
-test.each(["kv", "cas", "set", "shard"])("several threads decide as one does: %s", async (name) => {
+test.each(["kv", "cas", "set", "shard"])("several threads decide as one does: %s", long, async (name) => {
   const { model } = vocabularies[name]!
   const history = randomHistories(vocabularies[name]!, new Random(8), 300)
   const one = decideLinearizability(history, model)

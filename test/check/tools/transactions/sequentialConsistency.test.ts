@@ -10,6 +10,7 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { decideSequential } from "../../../../check/tools/transactions/sequentialConsistency.ts"
 import { defaults, verifyHistories } from "../../../../cli/common/verifying.ts"
 import type { VerifyFlags } from "../../../../cli/common/verifying.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 /** Tries every order. `left` is sorted by call. */
@@ -51,7 +52,7 @@ const randomHistory = (random: Random, model: Model): ReadonlyArray<Operation> =
 test.each<readonly [string, Model]>([
   ...["register", "cas", "kv", "kv-empty"].map((name) => [name, models[name]!] as const),
   ["cas that begins with 1", models["cas"]!.from!(1)!]
-])("both checkers agree with the definition for model %s", (_, model) => {
+])("both checkers agree with the definition for model %s", long, (_, model) => {
   const random = new Random(11)
   const counts = { ok: 0, illegal: 0, declined: 0 }
   for (let round = 0; round < 400; round++) {

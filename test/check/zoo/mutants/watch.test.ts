@@ -5,6 +5,7 @@ import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { modelNamed } from "../../../../check/zoo/models.ts"
 import { watchMutants } from "../../../../check/zoo/mutants/watch.ts"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const url = (path: string): string => new URL(`../../../../check/${path}`, import.meta.url).href
@@ -20,7 +21,7 @@ const script = `
   const { result } = await explore({ ...model, properties, mustReach: [] })
   console.log(result.violations.map(({ name }) => name).join())`
 
-test.each(watchMutants.slice(0, 4))("the explorer finds that $title", ({ edits, expected, id }) => {
+test.each(watchMutants.slice(0, 4))("the explorer finds that $title", long, ({ edits, expected, id }) => {
   const directory = temporaryDirectory()
   const { model, name } = expected[0]!
   const env = { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(directory, id), id, edits) }

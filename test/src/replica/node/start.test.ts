@@ -13,6 +13,7 @@ import { layer, start, StartError, Stopped } from "../../../../entries/replica.t
 import type { EffectNode } from "../../../../entries/replica.ts"
 import { closingOnFailure } from "../../../../src/replica/node/closingOnFailure.ts"
 import { promised } from "../../../../src/replica/node/promised.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { adder } from "./virtualNodes.ts"
 
@@ -131,8 +132,11 @@ it("a failed server logs one line, and is released without a call of close", asy
   expect(lines).toEqual(["Error s1 has stopped: no space"])
 })
 
-it("a process exits after close, although calls and streams were pending, and has printed nothing else", async () => {
-  const program = `
+it(
+  "a process exits after close, although calls and streams were pending, and has printed nothing else",
+  long,
+  async () => {
+    const program = `
     import * as Schema from "effect/Schema"
     import { defineMachine, start } from "./entries/replica.ts"
     const sum = { name: "sum", version: 1, state: Schema.Number, command: Schema.Number, initial: 0 }
@@ -141,8 +145,9 @@ it("a process exits after close, although calls and streams were pending, and ha
     console.log(await node.submit(1), await node.read((state) => state))
     const pending = [node.submit(1), node.read(() => 0), Array.fromAsync(node.states()), Array.fromAsync(node.leadership())]
     await Promise.allSettled([...pending, node.close()])`
-  const run = promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, join(root, "exit")], {
-    cwd: join(import.meta.dirname, "../../../..")
-  })
-  expect(await run).toEqual({ stdout: "1 1\n", stderr: "" })
-})
+    const run = promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, join(root, "exit")], {
+      cwd: join(import.meta.dirname, "../../../..")
+    })
+    expect(await run).toEqual({ stdout: "1 1\n", stderr: "" })
+  }
+)

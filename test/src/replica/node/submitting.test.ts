@@ -6,6 +6,7 @@ import { expect, it } from "vitest"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 import { maxInFlight } from "../../../../src/replica/node/SessionPool.ts"
 import { maxCommandLength } from "../../../../src/replica/machine/limits.ts"
+import { long } from "../../../support/long.ts"
 import { adder, onVirtualNodes } from "./virtualNodes.ts"
 
 const upTo = (count: number): Array<number> => Array.from({ length: count }, (_, n) => n + 1)
@@ -149,22 +150,26 @@ it("a command that does not fit, is too large or throws has its own error and no
     expect(yield* follower!.node.submit("x".repeat(maxCommandLength - 2))).toBe(0)
   }))
 
-it("closing ends the commands in flight as unknown, and the waiting and later ones as stopped", () =>
-  onVirtualNodes(adder, function*(group) {
-    const [, follower] = yield* group.elected
-    const { node } = follower!
-    group.copies = ({ text }) => isResult(text) ? [] : [1]
-    const errors = yield* Effect.forkScoped(
-      Effect.forEach(upTo(maxInFlight + 5000), () => Effect.flip(node.submit(1)), atOnce)
-    )
-    yield* Effect.sleep(500)
-    yield* follower!.close
-    const byTag = Object.groupBy(yield* Effect.timeout(Fiber.join(errors), 500), ({ _tag }) => _tag)
-    expect([byTag.OutcomeUnknown?.length, byTag.Stopped?.length]).toEqual([maxInFlight, 5000])
-    expect(yield* Effect.flip(node.submit(1)))
-      .toMatchObject({ _tag: "Stopped", wasRemoved: false, message: `${node.id} is closed` })
-    yield* node.stopped
-  }))
+it(
+  "closing ends the commands in flight as unknown, and the waiting and later ones as stopped",
+  long,
+  () =>
+    onVirtualNodes(adder, function*(group) {
+      const [, follower] = yield* group.elected
+      const { node } = follower!
+      group.copies = ({ text }) => isResult(text) ? [] : [1]
+      const errors = yield* Effect.forkScoped(
+        Effect.forEach(upTo(maxInFlight + 5000), () => Effect.flip(node.submit(1)), atOnce)
+      )
+      yield* Effect.sleep(500)
+      yield* follower!.close
+      const byTag = Object.groupBy(yield* Effect.timeout(Fiber.join(errors), 500), ({ _tag }) => _tag)
+      expect([byTag.OutcomeUnknown?.length, byTag.Stopped?.length]).toEqual([maxInFlight, 5000])
+      expect(yield* Effect.flip(node.submit(1)))
+        .toMatchObject({ _tag: "Stopped", wasRemoved: false, message: `${node.id} is closed` })
+      yield* node.stopped
+    })
+)
 
 it("a failed replica fails every call with its cause", () =>
   onVirtualNodes(adder, function*(group) {

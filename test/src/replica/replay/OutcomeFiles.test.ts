@@ -2,6 +2,7 @@ import { appendFileSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { OutcomeFiles } from "../../../../src/replica/replay/OutcomeFiles.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const outcome = (index) => [index, 7, 1, "=123456789"]
@@ -17,7 +18,7 @@ test("a line that a crash has cut short hides no other line", () => {
   expect(indexesIn(directory)).toEqual([1, 3])
 })
 
-test("a snapshot frees the files that it covers, and no later outcome", async () => {
+test("a snapshot frees the files that it covers, and no later outcome", long, async () => {
   const directory = temporaryDirectory()
   const files = new OutcomeFiles(directory)
   for (let index = 1; index <= 100_000; index++) {

@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { expect, test, vi } from "vitest"
 import { until } from "../../../../check/tools/support/until.ts"
 import { backUp, defineMachine, open, start } from "../../../../entries/replica.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const sum = { name: "sum", state: Schema.Int, command: Schema.Int, initial: 0 }
@@ -50,7 +51,7 @@ test.each([
   ["a fixed bug", adding(1, broken), successor(plain), 0],
   ["another result", adding(1, plain), successor(plain, { apply: (total, n) => [total + n, 1] }), 70],
   ["a changed previous", adding(1, plain), adding(2, plain, { previous: adding(1, limited) }), 70]
-])("%s stops the start and the backup, and the data stays", async (_, old, changed, total) => {
+])("%s stops the start and the backup, and the data stays", long, async (_, old, changed, total) => {
   const data = await written(old, 70)
   const before = contents(data)
   const message = expect.stringMatching(/entry \d+ now has another outcome than version 1 of sum/)
@@ -66,13 +67,13 @@ test("a clean close leaves no entry for a changed rule to rewrite", async () => 
   expect(await run(successor(limited), data, [5])).toBe(75)
 })
 
-test("close ends if the state cannot be encoded, and the log keeps its entries", async () => {
+test("close ends if the state cannot be encoded, and the log keeps its entries", long, async () => {
   const [data, unfit] = [temporaryDirectory(), adding(1, (n) => n / 2)]
   await run(unfit, data, [1])
   expect(await run(unfit, data)).toBe(0.5)
 })
 
-test("a directory of Lockstep 0.3.0 opens whole, and gets results in place of its fingerprints", async () => {
+test("a directory of Lockstep 0.3.0 opens whole, and gets results in place of its fingerprints", long, async () => {
   // That release wrote `releasedData` with this machine, for the commands 70 and 5.
   const totals = (amount) => adding(1, plain, { apply: (total, n) => [total + amount(n), total + amount(n)] })
   const data = temporaryDirectory()
@@ -89,7 +90,7 @@ test("a higher version without previous says what it assumes", async () => {
   expect(lines).toContainEqual(expect.stringContaining("assumes that its apply gives the states of version 1"))
 })
 
-test("a group that has moved without previous starts without oldestVersion, also after a crash", async () => {
+test("a group that has moved without previous starts without oldestVersion, also after a crash", long, async () => {
   const [data, image] = [await written(adding(1, plain), 70), temporaryDirectory()]
   await run(successor(plain), data, [], async (node) => {
     await compacted(node)
@@ -98,13 +99,13 @@ test("a group that has moved without previous starts without oldestVersion, also
   expect(await run(adding(2, plain), image)).toBe(70)
 })
 
-test("a log without outcomes gets them at its next replay", async () => {
+test("a log without outcomes gets them at its next replay", long, async () => {
   const data = await written(adding(1, plain), 70)
   for (const file of globSync(`${data}/outcomes-*`)) rmSync(file)
   await expect(run(successor(limited), await crashed(adding(1, plain), data, []))).rejects.toThrow("another outcome")
 })
 
-test("a version without previous may add fields, and change a rule by context.version", async () => {
+test("a version without previous may add fields, and change a rule by context.version", long, async () => {
   const list = (version, fields, item) =>
     defineMachine({
       ...sum,
@@ -127,7 +128,7 @@ test("previous applies the old commands, and the first new command gets the new 
   expect(await run(adding(2, limited), data)).toBe(7005)
 })
 
-test("a renamed field is refused by its name, and a migration renames it and makes it a HashMap", async () => {
+test("a renamed field is refused by its name, and a migration renames it and makes it a HashMap", long, async () => {
   const counts = Schema.Record(Schema.String, Schema.Int)
   const apply = ({ old }, n) => [{ old: { ...old, [n]: n } }, null]
   const previous = defineMachine({
@@ -151,7 +152,7 @@ test("a renamed field is refused by its name, and a migration renames it and mak
   expect([...(await run(migrating, data, [], compacted)).all]).toEqual([["7", 7]])
 })
 
-test("a start without a previous that the data still needs is refused, and a rollback is not", async () => {
+test("a start without a previous that the data still needs is refused, and a rollback is not", long, async () => {
   const data = await written(adding(1, plain), 70)
   await expect(run(adding(2, plain, { previous: adding(1, plain), migrate: broken }), data, [1]))
     .rejects.toThrow("migrate of version 2 threw")
@@ -161,14 +162,18 @@ test("a start without a previous that the data still needs is refused, and a rol
   await expect(run(adding(2, plain), data)).rejects.toThrow("migrations: expected an array of versions")
 })
 
-test("previous must reach back to the group's version, so that a skipped deployment skips no migration", async () => {
-  const data = await written(adding(1, plain), 5)
-  const third = adding(3, plain, { previous: adding(2, plain) })
-  await expect(run(third, data)).rejects.toThrow("still needs version 1")
-  const second = successor(plain, { apply: (total, n, { version }) => [total + n, version > 1 || n] })
-  await run(second, data, [], (node) => until("version 2", () => node.submit(0)))
-  expect(await run({ ...third, previous: second }, data)).toBe(5)
-})
+test(
+  "previous must reach back to the group's version, so that a skipped deployment skips no migration",
+  long,
+  async () => {
+    const data = await written(adding(1, plain), 5)
+    const third = adding(3, plain, { previous: adding(2, plain) })
+    await expect(run(third, data)).rejects.toThrow("still needs version 1")
+    const second = successor(plain, { apply: (total, n, { version }) => [total + n, version > 1 || n] })
+    await run(second, data, [], (node) => until("version 2", () => node.submit(0)))
+    expect(await run({ ...third, previous: second }, data)).toBe(5)
+  }
+)
 
 test.each([
   [{ migrate: plain }, "migrate requires previous"],

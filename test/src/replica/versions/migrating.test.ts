@@ -5,6 +5,7 @@ import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { programOf } from "../../../../src/replica/machine/descriptions.ts"
 import { encodeEntry } from "../../../../src/replica/machine/entries.ts"
 import { hostedMachine } from "../../../../src/replica/machine/hostedMachine.ts"
+import { long } from "../../../support/long.ts"
 import { founders, onGroup } from "./group.ts"
 
 /** The state names the version that has applied each command, and each migration. */
@@ -74,21 +75,25 @@ test.each([
     expect(yield* group.settled(3000)).toEqual(everywhere(2, "a1 b1 >2 "))
   }))
 
-test("no command is appended between the rehearsal of a migration and the migration's entry", () =>
-  onGroup(v1, function*(group) {
-    const seen = new Set()
-    const watched = version(2, v1, { migrate: (old) => (seen.add(old.v1), { v2: old.v1 }) })
-    group.letterDelay = () => 20
-    for (const id of ["s1", "s2"]) yield* group.start(id, watched)
-    yield* group.lead("s1")
-    const session = yield* group.open
-    for (let seq = 1; seq < 600; seq++) {
-      if (seq === 200) yield* group.start("s3", watched)
-      yield* group.ask({ type: "command", session, seq, first: seq, operation: '""' })
-    }
-    expect((yield* group.settled())[0]).toEqual([2, { v2: expect.stringMatching(/^1 .* 2 $/) }])
-    expect(seen.size).toBe(1)
-  }))
+test(
+  "no command is appended between the rehearsal of a migration and the migration's entry",
+  long,
+  () =>
+    onGroup(v1, function*(group) {
+      const seen = new Set()
+      const watched = version(2, v1, { migrate: (old) => (seen.add(old.v1), { v2: old.v1 }) })
+      group.letterDelay = () => 20
+      for (const id of ["s1", "s2"]) yield* group.start(id, watched)
+      yield* group.lead("s1")
+      const session = yield* group.open
+      for (let seq = 1; seq < 600; seq++) {
+        if (seq === 200) yield* group.start("s3", watched)
+        yield* group.ask({ type: "command", session, seq, first: seq, operation: '""' })
+      }
+      expect((yield* group.settled())[0]).toEqual([2, { v2: expect.stringMatching(/^1 .* 2 $/) }])
+      expect(seen.size).toBe(1)
+    })
+)
 
 test("a new command is refused with the reason why the migration fails", () =>
   onGroup(v1, function*(group) {

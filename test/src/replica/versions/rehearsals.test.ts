@@ -6,6 +6,7 @@ import { Reader } from "../../../../src/kv/Netstrings.ts"
 import { defineMachine } from "../../../../src/replica/defineMachine.ts"
 import { healthOf, replicaProblems } from "../../../../src/shell/monitoring/Health.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
+import { long } from "../../../support/long.ts"
 import { founders, onGroup } from "./group.ts"
 import type { Group } from "./group.ts"
 
@@ -173,26 +174,30 @@ test("a member that stops during the rehearsal delays commands once, for about t
     expect(yield* group.submit("a")).toBe(2)
   }))
 
-test("a member that is always slow delays commands ever more rarely, and an idle group moves", () =>
-  onGroup(v1, function*(group) {
-    yield* allButLast(group, right, "a")
-    // Each rehearsal of s3 takes the time of 14 unanswered surveys.
-    let [index, lost] = [0, 0]
-    group.letterDelay = (letter) => {
-      if (letter.text[0] === "^" && asksForRehearsal(letter)) {
-        const reader = new Reader(letter.text.slice(2))
-        reader.text()
-        const asked = reader.number()
-        if (asked !== index) [index, lost] = [asked, 0]
+test(
+  "a member that is always slow delays commands ever more rarely, and an idle group moves",
+  long,
+  () =>
+    onGroup(v1, function*(group) {
+      yield* allButLast(group, right, "a")
+      // Each rehearsal of s3 takes the time of 14 unanswered surveys.
+      let [index, lost] = [0, 0]
+      group.letterDelay = (letter) => {
+        if (letter.text[0] === "^" && asksForRehearsal(letter)) {
+          const reader = new Reader(letter.text.slice(2))
+          reader.text()
+          const asked = reader.number()
+          if (asked !== index) [index, lost] = [asked, 0]
+        }
+        return letter.source === "s3" && isReport(letter) && lost++ < 14 ? Infinity : 1
       }
-      return letter.source === "s3" && isReport(letter) && lost++ < 14 ? Infinity : 1
-    }
-    const [waits] = yield* Effect.all([load(group, "a", 50_000), Effect.delay(group.start("s3", right), 500)], {
-      concurrency: 2
+      const [waits] = yield* Effect.all([load(group, "a", 50_000), Effect.delay(group.start("s3", right), 500)], {
+        concurrency: 2
+      })
+      expect(waits.length).toBe(3)
+      expect((yield* group.settled(40_000)).map(([version]) => version)).toEqual(everywhere(2))
     })
-    expect(waits.length).toBe(3)
-    expect((yield* group.settled(40_000)).map(([version]) => version)).toEqual(everywhere(2))
-  }))
+)
 
 test.each([
   ["a random migrate is refused", random, [1, "a"], differs("in two runs")],

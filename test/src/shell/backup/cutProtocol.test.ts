@@ -10,6 +10,7 @@ import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
 import { makeConsistentCuts } from "../../../../src/shell/backup/ConsistentCut.ts"
 import type { Source, Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { long } from "../../../support/long.ts"
 
 const leaders = new Map([["1", "s1"], ["controller", "s2"], ["2", "s1"]])
 const empty = { pieces: piecesOf(mapMachine, mapMachine.init), placement: { config: 0, awaits: [], leaving: [] } }
@@ -63,7 +64,7 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
 
 const coordinators = [["takeCut", takeCut], ["takeLeaders", takeLeaders]] as const
 
-test.each(coordinators)("%s returns a prefix of the client's writes", (_, take) => {
+test.each(coordinators)("%s returns a prefix of the client's writes", long, (_, take) => {
   const refusals = new Set<string>()
   let cuts = 0
   for (let seed = 0; seed < 80; seed++) {

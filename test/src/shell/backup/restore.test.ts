@@ -16,6 +16,7 @@ import { Storage } from "../../../../src/shell/Storage.ts"
 import { claim } from "../../../../src/shell/storage/Claim.ts"
 import { Files } from "../../../../src/shell/storage/Files.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
+import { long } from "../../../support/long.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 
 const mark = "unfinished-restore"
@@ -155,7 +156,7 @@ describe.each([
   })
 })
 
-test.each(layouts)("after the advice of a refusal, each server has all data: $name", async (layout) => {
+test.each(layouts)("after the advice of a refusal, each server has all data: $name", long, async (layout) => {
   for (const site of (await simulatedStops(layout)).unfinished) {
     const marked = layout.servers.filter((id) => namesIn(site, id).includes(mark))
     if (marked.length > 0) await expect(restore(site, layout, "file")).rejects.toThrow(refusal)

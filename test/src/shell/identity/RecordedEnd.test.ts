@@ -12,6 +12,7 @@ import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageRecord } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
+import { long } from "../../../support/long.ts"
 import { FakeServer, silently, three } from "./FakeServer.ts"
 
 /** A segment holds about three records. */
@@ -70,6 +71,7 @@ const told = (standing: IdentityStore, position: Position, group = defaultGroup)
 describe("an intact log is admitted", () => {
   test.each(["stop", "fail", "full"] as const)(
     "after a fault (%s) at any operation, and a power cut",
+    long,
     async (fault) => {
       let recorded = 0
       for (let last = 1, isReached = true; isReached; last++) {

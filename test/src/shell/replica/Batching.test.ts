@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { long } from "../../../support/long.ts"
 import { counter } from "./Counter.ts"
 import { onVirtualCluster } from "./virtualCluster.ts"
 import type { Member, VirtualCluster } from "./virtualCluster.ts"
@@ -109,17 +110,21 @@ test.each<readonly [string, Hardware, number]>([
 )
 
 // Without gathering, a write takes two fsyncs on average, and three at most.
-test("open-loop arrivals suspend gathering, which resumes for clients that return", () =>
-  onVirtualCluster(counter, {}, function*(cluster) {
-    const write = latency(cluster, yield* settle(cluster))
-    const latencies = yield* openLoop(write, 2, 5000)
-    expect(mean(latencies)).toBeLessThan(21)
-    expect(Math.max(...latencies)).toBeLessThan(50.3)
-    expect(latencies.slice(2500).filter((ms) => ms > 30.3).length).toBeLessThan(50)
-    expect(mean((yield* closedLoop(write, 4, 320)).slice(-100))).toBeLessThan(12)
-  }))
+test(
+  "open-loop arrivals suspend gathering, which resumes for clients that return",
+  long,
+  () =>
+    onVirtualCluster(counter, {}, function*(cluster) {
+      const write = latency(cluster, yield* settle(cluster))
+      const latencies = yield* openLoop(write, 2, 5000)
+      expect(mean(latencies)).toBeLessThan(21)
+      expect(Math.max(...latencies)).toBeLessThan(50.3)
+      expect(latencies.slice(2500).filter((ms) => ms > 30.3).length).toBeLessThan(50)
+      expect(mean((yield* closedLoop(write, 4, 320)).slice(-100))).toBeLessThan(12)
+    })
+)
 
-test("a slow network suspends gathering", () =>
+test("a slow network suspends gathering", long, () =>
   onVirtualCluster(counter, {}, function*(cluster) {
     const write = latency(cluster, yield* settle(cluster, { linkMs: 25 }))
     expect(mean(yield* openLoop(write, 60, 500))).toBeLessThan(66)

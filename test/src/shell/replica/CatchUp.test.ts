@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
+import { long } from "../../../support/long.ts"
 import { counter } from "./Counter.ts"
 import { onVirtualCluster } from "./virtualCluster.ts"
 import type { Member } from "./virtualCluster.ts"
@@ -41,25 +42,29 @@ test("a transfer that outlasts several snapshot intervals completes, and compact
     expect(yield* follower.replica.status).not.toHaveProperty("catchingUp")
   }))
 
-test("a follower that cannot catch up is reported by both sides, and the leader's log stays bounded", () =>
-  onVirtualCluster(machineOf(200), configuration, function*({ leader, members }) {
-    const first = yield* leader()
-    const follower = members.find((one) => one !== first)!
-    follower.delay = () => Infinity
-    yield* write(first, 15)
-    expect(yield* first.replica.status).not.toHaveProperty("lagging")
-    follower.delay = (parcel) => 5 * slowLink(parcel)
-    expect(yield* write(first, 80)).toBeLessThan(21 * maxRaftStateBytes)
-    expect(yield* first.replica.status).toMatchObject({ lagging: [follower.id] })
-    expect(yield* follower.replica.status).toMatchObject({ catchingUp: true })
-    expect(first.lines.filter((line) => line.startsWith(`${follower.id} does not catch up`))).toHaveLength(1)
+test(
+  "a follower that cannot catch up is reported by both sides, and the leader's log stays bounded",
+  long,
+  () =>
+    onVirtualCluster(machineOf(200), configuration, function*({ leader, members }) {
+      const first = yield* leader()
+      const follower = members.find((one) => one !== first)!
+      follower.delay = () => Infinity
+      yield* write(first, 15)
+      expect(yield* first.replica.status).not.toHaveProperty("lagging")
+      follower.delay = (parcel) => 5 * slowLink(parcel)
+      expect(yield* write(first, 80)).toBeLessThan(21 * maxRaftStateBytes)
+      expect(yield* first.replica.status).toMatchObject({ lagging: [follower.id] })
+      expect(yield* follower.replica.status).toMatchObject({ catchingUp: true })
+      expect(first.lines.filter((line) => line.startsWith(`${follower.id} does not catch up`))).toHaveLength(1)
 
-    follower.delay = () => 1
-    yield* write(first, 5)
-    expect(yield* first.replica.status).not.toHaveProperty("lagging")
-    expect(yield* follower.replica.status).not.toHaveProperty("catchingUp")
-    expect(first.lines).toContain(`${follower.id} has caught up`)
-  }))
+      follower.delay = () => 1
+      yield* write(first, 5)
+      expect(yield* first.replica.status).not.toHaveProperty("lagging")
+      expect(yield* follower.replica.status).not.toHaveProperty("catchingUp")
+      expect(first.lines).toContain(`${follower.id} has caught up`)
+    })
+)
 
 test("a follower that stops in the middle of a transfer postpones compaction only for a while", () =>
   onVirtualCluster(machineOf(40), configuration, function*({ leader, members }) {

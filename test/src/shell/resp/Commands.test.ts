@@ -14,6 +14,7 @@ import { until } from "../../../../check/tools/support/until.ts"
 import { memoryReplica, slowRead, MemoryGateway, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
 import { taskRunnerWith } from "../../../../src/wire/Tasks.ts"
+import { long } from "../../../support/long.ts"
 import { runDialogue } from "./dialogue.ts"
 import type { Dialogue } from "./dialogue.ts"
 
@@ -182,7 +183,7 @@ describe("what is refused has no effect", () => {
   })
 })
 
-test("DEL, EXISTS and MGET take as many keys as there are", async () => {
+test("DEL, EXISTS and MGET take as many keys as there are", long, async () => {
   const terminal = new Terminal({ ...testServer(), limits: { key: 64, value: 2 ** 20 } })
   const keys = Array.from({ length: 10_000 }, (_, n) => `k${n}`)
   await terminal.hear(keys.map((key) => `SET ${key} v\r\n`).join(""))

@@ -16,6 +16,7 @@ import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
 import { table } from "../../../../src/shell/resp/Commands.ts"
 import { integer, simple } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
+import { long } from "../../../support/long.ts"
 import { exampleParts } from "./examples.ts"
 import { MemoryGateway, memoryReplica, Terminal, testClient, testServer } from "./fakes.ts"
 import { runSmall, shards, startSmallServer, topologies } from "./SmallServer.ts"
@@ -43,7 +44,7 @@ describe.each(topologies)("%s", (topology) => {
       expect(saves).toBeLessThan(25)
     })))
 
-  test.each([1, 2, 3])("a pipeline replies and writes as its commands do one by one (seed %i)", (seed) => {
+  test.each([1, 2, 3])("a pipeline replies and writes as its commands do one by one (seed %i)", long, (seed) => {
     const random = new Random(seed)
     const keys = ["a", "b", "c", "d"]
     // The replies of these depend on the time or on the log.

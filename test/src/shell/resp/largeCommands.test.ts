@@ -5,8 +5,9 @@ import { setImmediate as turn } from "node:timers/promises"
 import { expect, test } from "vitest"
 import { Gateway } from "../../../../src/client/Gateway.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
+import { long } from "../../../support/long.ts"
 import { Terminal, testServer } from "./fakes.ts"
-import { longTest } from "../../../support/tier.ts"
+import { slowTest } from "../../../support/tier.ts"
 
 type Commands = ReadonlyArray<ReadonlyArray<string>>
 
@@ -41,16 +42,16 @@ test.each<[string, number, (keys: ReadonlyArray<string>) => Commands]>([
   ["INCR in MULTI", 20_000, (keys) => transaction(keys.map((key) => ["INCR", key]))],
   ["one WATCH", 2_000, (keys) => [["WATCH", ...keys], ...transaction([])]],
   ["many WATCHes", 2_000, (keys) => [...keys.map((key) => ["WATCH", key]), ["UNWATCH"]]]
-])("%s takes time linear in the keys", async (_, count, commandsOn) => {
+])("%s takes time linear in the keys", long, async (_, count, commandsOn) => {
   const inParts = await run(Array.from({ length: 100 }, () => commandsOn(keysUpTo(count / 100))).flat())
   const large = commandsOn(keysUpTo(count))
   // A quadratic cost is 100 times as high. The better of two runs leaves out a garbage collection.
   expect(Math.min(await run(large), await run(large)) / inParts).toBeLessThan(8)
 })
 
-longTest("an MSET of 400,000 keys is accepted", () => run([["MSET", ...keysUpTo(400_000).flatMap((key) => [key, ""])]]))
+slowTest("an MSET of 400,000 keys is accepted", () => run([["MSET", ...keysUpTo(400_000).flatMap((key) => [key, ""])]]))
 
-test("a BITOP of more keys than fit on the stack is accepted", () => run([["BITOP", "OR", ...keysUpTo(150_000)]]))
+test("a BITOP of more keys than fit on the stack is accepted", long, () => run([["BITOP", "OR", ...keysUpTo(150_000)]]))
 
 test.each(["MSETNX", "MGET", "WATCH"])("the timeout of %s grows with its keys", async (name) => {
   const timeouts: Array<number | undefined> = []

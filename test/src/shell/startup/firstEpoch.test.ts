@@ -18,6 +18,7 @@ import type { StorageRecord } from "../../../../src/shell/Storage.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 import type { Mail, Parcel } from "../../../../src/shell/Transport.ts"
+import { long } from "../../../support/long.ts"
 
 const startMs = Date.UTC(2026, 0, 1)
 
@@ -144,8 +145,11 @@ test("a follower serves reads under a leader that sets no epoch", () =>
     expect(yield* readEpoch(yield* start("s2"))).toBe(0)
   })))
 
-test("a server whose clock was never set serves", () =>
-  run(Effect.map(Effect.flatMap(cluster(["s1"]).start("s1"), open), (id) => expect(id).toBeGreaterThan(2)), 0))
+test(
+  "a server whose clock was never set serves",
+  long,
+  () => run(Effect.map(Effect.flatMap(cluster(["s1"]).start("s1"), open), (id) => expect(id).toBeGreaterThan(2)), 0)
+)
 
 test("a server that has stopped without an epoch redirects", () =>
   run(Effect.gen(function*() {

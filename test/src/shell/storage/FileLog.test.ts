@@ -11,6 +11,7 @@ import { fileHeaderLength, frame, frameHeaderLength, framesOf, version, versionI
 import { entriesOf } from "../../../../check/models/raft/Log.ts"
 import { type Choose, chooser, ForgetfulDisk, type Operation } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 import { command, commands, compaction, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
+import { long } from "../../../support/long.ts"
 import { sized } from "../../../support/tier.ts"
 
 /** Short, so that there are many segments. */
@@ -112,7 +113,7 @@ const operationsOf = async (records: ReadonlyArray<StorageRecord>, sizes: Readon
   (await diskWith(inGroups(records, sizes), "close")).operations
 
 describe("a power cut at any moment leaves all that was saved, and no part of a record", () => {
-  test("P02, P08, P16, P17: after each operation of one story, whatever the disk forgets", async () => {
+  test("P02, P08, P16, P17: after each operation of one story, whatever the disk forgets", long, async () => {
     const sizes = [1, 2]
     const operations = await operationsOf(story, sizes)
     expect(operations).toBeGreaterThan(30)
@@ -142,7 +143,7 @@ describe("a power cut at any moment leaves all that was saved, and no part of a 
     ["P16: syncs of a checkpoint that do nothing", (operation, name) => operation === "sync" && name === "checkpoint.new"],
     ["P02: syncs of the folder that do nothing", (operation) => operation === "syncFolder"]
   ]
-  test.each(lies)("%s are noticed", async (_, lie) => {
+  test.each(lies)("%s are noticed", long, async (_, lie) => {
     const operations = await operationsOf(story, [2])
     const verdicts: Array<string> = []
     for (let last = 0; last <= operations; last++) {

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
 import { Budget, ByteBudget } from "../../../../src/shell/Budget.ts"
+import { long } from "../../../support/long.ts"
 import { runSmall, shards, startSmallServer, topologies } from "../resp/SmallServer.ts"
 
 const inShard = (shard) => [..."abcdefgh"].find((key) => shardOfBytes(key, shards, false) === shard)
@@ -59,7 +60,7 @@ describe.each(topologies)("%s", (topology) => {
     ["an expiry", "SET W 1 PX 20", [2000]],
     ["a deletion of several keys", "SET W 1", ["DEL W O"]],
     ["a flush", "MSET W 1 O 1", ["FLUSHDB"]]
-  ])("EXEC fails after %s", (_, before, between) => {
+  ])("EXEC fails after %s", long, (_, before, between) => {
     expect(outcomes(before, between)).toEqual(transactions.map(() => false))
   })
 

@@ -1,6 +1,7 @@
 import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { frame, FrameSplitter } from "../../../../src/shell/transport/Frames.ts"
+import { long } from "../../../support/long.ts"
 
 /** The texts of the frames in these chunks. */
 const split = (splitter: FrameSplitter, chunks: ReadonlyArray<Buffer>) =>
@@ -60,7 +61,7 @@ describe("memory", () => {
     expect(splitter.held).toBe(2008)
   })
 
-  test("grows a few times only, however small the chunks are", () => {
+  test("grows a few times only, however small the chunks are", long, () => {
     const splitter = new FrameSplitter(2 ** 20)
     splitter.push(header(2 ** 20))
     const sizes = new Set<number>()

@@ -15,6 +15,7 @@ import { isFragment, Reassembler } from "../../../../src/shell/transport/Fragmen
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { sendLimits, SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
+import { long } from "../../../support/long.ts"
 import { append, vote } from "./transports.ts"
 
 const { fragmentBytes } = usualSliceSizes
@@ -61,7 +62,7 @@ test.each([servedSettings.maxInflightBytes!, largestWindow])(
 test.each([
   ["entries", (n: number) => append("s1", "s2", n, mebibyte), sendLimits.lane / mebibyte],
   ["votes", (n: number) => vote("s1", "s2", n), Math.ceil(sendLimits.replies / 200)]
-])("a full lane of %s keeps the oldest, and has room again once they are sent", (_, parcel, fit) => {
+])("a full lane of %s keeps the oldest, and has room again once they are sent", long, (_, parcel, fit) => {
   const queue = connected()
   for (const round of [1, 2]) {
     for (const n of range(fit + 3)) queue.add(parcel(n))
@@ -69,7 +70,7 @@ test.each([
   }
 })
 
-test("a lost connection leaves the latest messages, and frees the memory of the others", async () => {
+test("a lost connection leaves the latest messages, and frees the memory of the others", long, async () => {
   setFlagsFromString("--expose-gc")
   const queue = connected()
   const parcels = range(10).map((n) => new WeakRef(append("s1", "s2", n, 5000)))
@@ -137,7 +138,7 @@ test.each([
   ).toEqual(sent)
 })
 
-test("a probe is sent at once after another message, and in another group", () => {
+test("a probe is sent at once after another message, and in another group", long, () => {
   const queue = connected()
   const probe = append("s1", "s2", 1, mebibyte)
   for (const parcel of [probe, probe, append("s1", "s2", 2, 0), probe, { ...probe, group: "g2" }]) queue.add(parcel)

@@ -5,6 +5,7 @@ import type { Data, Said } from "../../../../src/kv/Map.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import { KeyIndex } from "../../../../src/shell/watch/KeyIndex.ts"
 import type { Task } from "../../../../src/shell/watch/Worker.ts"
+import { long } from "../../../support/long.ts"
 import { many } from "./FakeReplica.ts"
 
 const finish = <A>(task: Task<A>, between: () => void = () => {}): A => {
@@ -23,6 +24,7 @@ const colliding = ["costarring", "liquid"]
 
 it.each([[12, 400], [600, 200], [24_000, 24]])(
   "finds what a scan finds, in any version of a table of up to %i keys, while an update runs",
+  long,
   (range, steps) => {
     const [chance, index] = [new Chance(range), new KeyIndex()]
     const keyOf = (n: number): string => colliding[n] ?? `k${n}`.padEnd(n % 3 * 20, "\xff")

@@ -5,6 +5,7 @@ import { watchMetrics } from "../../../../src/shell/watch/WatchMetrics.ts"
 import { sliceCost, watchShare, Worker } from "../../../../src/shell/watch/Worker.ts"
 import type { Task } from "../../../../src/shell/watch/Worker.ts"
 import { nowMs } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { long } from "../../../support/long.ts"
 import { runSmall } from "../resp/SmallServer.ts"
 import { many, settle, withWatches } from "./FakeReplica.ts"
 import { TestWatcher } from "./TestWatcher.ts"
@@ -94,16 +95,20 @@ describe("the limits of watches", () => {
       expect(log).toEqual([line, `${line} (and 79 more since the last such line)`])
     }))
 
-  it("list a small prefix of a large store in a few slices, also beside a long listing", () =>
-    withWatches(function*(watch, replica) {
-      replica.write([...many("k", 50_000, "v"), ...many("k2/", 10, "v")])
-      yield* Effect.sleep(200)
-      const all = new TestWatcher(watch, "k")
-      while (all.parts.length === 0) yield* Effect.yieldNow
-      const few = new TestWatcher(watch, "k2/")
-      for (let turn = 0; turn < 8; turn++) yield* Effect.yieldNow
-      expect([few.changes.length, few.views.length, all.views.length]).toEqual([10, 1, 0])
-    }))
+  it(
+    "list a small prefix of a large store in a few slices, also beside a long listing",
+    long,
+    () =>
+      withWatches(function*(watch, replica) {
+        replica.write([...many("k", 50_000, "v"), ...many("k2/", 10, "v")])
+        yield* Effect.sleep(200)
+        const all = new TestWatcher(watch, "k")
+        while (all.parts.length === 0) yield* Effect.yieldNow
+        const few = new TestWatcher(watch, "k2/")
+        for (let turn = 0; turn < 8; turn++) yield* Effect.yieldNow
+        expect([few.changes.length, few.views.length, all.views.length]).toEqual([10, 1, 0])
+      })
+  )
 
   it("count the old state of a full watcher whose own keys do not change", () =>
     withWatches(function*(watch, replica) {

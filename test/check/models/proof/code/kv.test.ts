@@ -17,6 +17,7 @@ import { Random } from "../../../../../check/tools/support/Random.ts"
 import { BeginEpoch } from "../../../../../src/kv/Epochs.ts"
 import { apply, InitKV } from "../../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../../src/kv/Table.ts"
+import { long } from "../../../../support/long.ts"
 
 const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
 
@@ -52,7 +53,7 @@ const keysOf = (table, most) =>
     return has === TRUE
   })
 
-test("the translated apply yields the status, the time and the sessions that the running code yields", () => {
+test("the translated apply yields the status, the time and the sessions that the running code yields", long, () => {
   const rules = sessionRulesOf({ read })
   const random = new Random(1)
   const statuses = new Set()

@@ -6,6 +6,7 @@ import { twins } from "../../../../../check/models/proof/concrete/twins.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
+import { long } from "../../../../support/long.ts"
 
 const mismatches = (edits, tested = trusted, seed = 0) => {
   const texts = mutate("of this test", edits, source)
@@ -15,7 +16,7 @@ const mismatches = (edits, tested = trusted, seed = 0) => {
 
 const seeds = Array.from({ length: process.env.LOCKSTEP_SWEEP ? 10 : 1 }, (_, n) => n)
 
-it.each(seeds)("the trusted functions agree, seed %i", (seed) => {
+it.each(seeds)("the trusted functions agree, seed %i", long, (seed) => {
   const results = checkTwins({ read: source }, { trusted, seed })
   expect(results.map(({ name }) => name).toSorted()).toEqual(Object.keys(twins).toSorted())
   expect(results.filter(({ cases, mismatch }) => mismatch !== undefined || cases < 150)).toEqual([])

@@ -1,6 +1,7 @@
 // Goal: real steps preserve the invariant of heartbeat rounds in spec/proof/Reads.tla.
 import { expect, it } from "vitest"
 import { serverValue, stepValue } from "../../../../../check/models/proof/concrete/index.ts"
+import { long } from "../../../../support/long.ts"
 import { randomExecutions } from "./executions.ts"
 import { Observer } from "./Observer.ts"
 
@@ -25,7 +26,7 @@ const followRounds = (change = (step) => step): number => {
   return responses
 }
 
-it("random steps keep the invariant of the rounds", () => {
+it("random steps keep the invariant of the rounds", long, () => {
   expect(followRounds()).toBeGreaterThan(20)
 })
 

@@ -5,6 +5,7 @@ import { listed, modulesOf, obligations, queryOf } from "../../../../../check/mo
 import { worldActions } from "../../../../../check/models/proof/obligations/next.ts"
 import { Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
 import { Actions } from "../../../../../src/raft/World.ts"
+import { long } from "../../../../support/long.ts"
 import { edited, read, withAction } from "../edited.ts"
 
 const modules = modulesOf(edited())
@@ -32,7 +33,7 @@ describe("the actions of Next", () => {
     expect(receiving.map(({ name, rule }) => [name, rule.operator, rule.type])).toEqual(handled)
   })
 
-  test("get the rule that they hand to Take, whatever their name", () => {
+  test("get the rule that they hand to Take, whatever their name", long, () => {
     const sources = edited([World, "Take(i, Apply(servers[i]))", "Take(i, Restart(servers[i]))"])
     const queries = (from, action) => about(from, `rule ${action}`).map((each) => queryOf(each))
     expect(queries(sources, "ApplyAction")).toEqual(queries(edited(), "RestartAction"))
@@ -91,7 +92,7 @@ test("a property that is not about any one or two servers is refused", () => {
   expect(refusal(sources, "property ElectionSafety")).toContain("servers is unknown")
 })
 
-test("a slice cannot give a lemma itself or a later lemma", () => {
+test("a slice cannot give a lemma itself or a later lemma", long, () => {
   const sources = edited([
     "spec/proof/Abstract.hints",
     "slice lemma TermsRise:",
@@ -109,22 +110,26 @@ test("each definition is used, so no axiom, lemma or part of the invariant is mi
   expect(names.filter((name) => !used.has(name))).toEqual([])
 })
 
-test("each fact that is not an axiom has its obligation, and each slice is used and names only available facts", () => {
-  const all = [...obligations(edited(), "spec")]
-  const names = all.map(({ name }) => name)
-  expect(new Set(names).size).toBe(names.length)
-  const { facts } = all.find(({ group }) => group === "property")
-  const unproved = [...facts.keys()].filter((fact) =>
-    !["lemma", "link", "start"].some((group) => names.includes(`${group} ${fact}`))
-  )
-  expect(unproved).toEqual([...listed(modules, "OrderAxioms"), ...listed(modules, "IndexAxioms")])
+test(
+  "each fact that is not an axiom has its obligation, and each slice is used and names only available facts",
+  long,
+  () => {
+    const all = [...obligations(edited(), "spec")]
+    const names = all.map(({ name }) => name)
+    expect(new Set(names).size).toBe(names.length)
+    const { facts } = all.find(({ group }) => group === "property")
+    const unproved = [...facts.keys()].filter((fact) =>
+      !["lemma", "link", "start"].some((group) => names.includes(`${group} ${fact}`))
+    )
+    expect(unproved).toEqual([...listed(modules, "OrderAxioms"), ...listed(modules, "IndexAxioms")])
 
-  const hinted = [...own, "Tails"]
-  const hints = new Hints(Object.fromEntries(hinted.map((module) => [module, read(`spec/proof/${module}.hints`)])))
-  const used = new Set(names.flatMap((name) => hints.slicesFor(name)))
-  expect(hints.all.filter((hint) => hint.kind === "slice" && !used.has(hint))).toEqual([])
-  const named = hints.all.flatMap((hint) =>
-    ["slice", "set"].includes(hint.kind) ? hints.factsIn(hint) : hint.kind === "witness" ? [] : hint.subject
-  )
-  expect(named.filter((name) => !facts.has(name))).toEqual([])
-})
+    const hinted = [...own, "Tails"]
+    const hints = new Hints(Object.fromEntries(hinted.map((module) => [module, read(`spec/proof/${module}.hints`)])))
+    const used = new Set(names.flatMap((name) => hints.slicesFor(name)))
+    expect(hints.all.filter((hint) => hint.kind === "slice" && !used.has(hint))).toEqual([])
+    const named = hints.all.flatMap((hint) =>
+      ["slice", "set"].includes(hint.kind) ? hints.factsIn(hint) : hint.kind === "witness" ? [] : hint.subject
+    )
+    expect(named.filter((name) => !facts.has(name))).toEqual([])
+  }
+)

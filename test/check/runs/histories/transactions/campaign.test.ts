@@ -5,6 +5,7 @@ import { checkTransactions } from "../../../../../check/tools/transactions/decid
 import { campaign } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import type { CampaignOptions } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import { avoidsSingle } from "../../../../../check/runs/histories/transactions/names.ts"
+import { long } from "../../../../support/long.ts"
 import { fromNotation } from "../../../tools/transactions/historyNotation.ts"
 
 test.each<Omit<CampaignOptions, "histories" | "seed">>([
@@ -15,14 +16,14 @@ test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "register", init: 0, repeats: true },
   { workload: "append", casual: true },
   { workload: "register", casual: true }
-])("%j: every level is decided as by brute force", (variant) => {
+])("%j: every level is decided as by brute force", long, (variant) => {
   const { disagreement, histories, illegal, ok } = campaign({ ...variant, lagging: false, histories: 400, seed: 1 })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(4 * histories)
   expect(illegal).toBeGreaterThan(histories / 2)
 })
 
-test("register histories with more transactions are decided as by brute force", () => {
+test("register histories with more transactions are decided as by brute force", long, () => {
   const { disagreement, illegal, ok } = campaign({
     workload: "register",
     lagging: false,

@@ -4,6 +4,7 @@ import { expect, test } from "vitest"
 import { campaign, distinctLevels, neighbours } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import type { CampaignOptions } from "../../../../../check/runs/histories/transactions/campaign.ts"
 import { isOfVisibility, visibilities } from "../../../../../check/tools/transactions/history/levels.ts"
+import { long } from "../../../../support/long.ts"
 
 const pairs = neighbours.filter((pair) => pair.some(isOfVisibility)).map((pair) => pair.join(" < "))
 const names = Object.values(visibilities).flatMap((name) => [name, `${name}-process`, `${name}-realtime`])
@@ -14,6 +15,7 @@ test("seven isolations and three orders make 21 levels, and 18 pairs of neighbou
 
 test.each(["append", "register"] as const)(
   "%s: each pair of neighbours is separated, and each anomaly is named",
+  long,
   (workload) => {
     const { disagreement, named, separated } = campaign({ workload, lagging: true, histories: 500, seed: 1 })
     expect(disagreement).toBeUndefined()

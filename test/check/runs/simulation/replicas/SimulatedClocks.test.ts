@@ -14,6 +14,7 @@ import type { Plan } from "../../../../../check/runs/simulation/replicas/Plan.ts
 import { configurationOf, runPlan } from "../../../../../check/runs/simulation/replicas/Run.ts"
 import { weathers } from "../../../../../check/runs/simulation/replicas/Weather.ts"
 import { World } from "../../../../../check/runs/simulation/replicas/World.ts"
+import { long } from "../../../../support/long.ts"
 
 const plan = (seed: number, weather: string): Plan => {
   const chance = new Chance(seed)
@@ -89,7 +90,7 @@ describe("A partitioned leader that clients still reach", () => {
     expect(readConfiguration({ ...configuration, settings: { ...configuration.settings, lease: lease + 1 } })._tag)
       .toBe("Failure")
   })
-  it("serves no stale read while clocks stay within clockDrift, unless its lease is too long", () => {
+  it("serves no stale read while clocks stay within clockDrift, unless its lease is too long", long, () => {
     for (const seed of seeds) expect(cutOff(seed, "lease", lease)).toBeUndefined()
     const found = seeds.map((seed) => cutOff(seed, "lease", 2 * lease)?.property)
     expect(found).toContain("ReadsAreFresh")
@@ -100,7 +101,7 @@ describe("A partitioned leader that clients still reach", () => {
   })
 })
 
-it("A jump of the wall clock changes neither the steps nor the history", () => {
+it("A jump of the wall clock changes neither the steps nor the history", long, () => {
   const steps = (by: number) => {
     const faults = [200, 500, 900].map((at, n) =>
       ({ at, lasts: 100, type: "clock", whom: n, trouble: { kind: "day", by: n === 1 ? -by : by } }) as const

@@ -12,6 +12,7 @@ import { Choices, departures } from "../../../../../check/runs/simulation/replic
 import { Host } from "../../../../../check/runs/simulation/replicas/Host.ts"
 import { Simulator } from "../../../../../check/runs/simulation/replicas/Simulator.ts"
 import { World } from "../../../../../check/runs/simulation/replicas/World.ts"
+import { long } from "../../../../support/long.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],
@@ -94,7 +95,7 @@ describe("A world", () => {
       expect(violation, world.story).toBeUndefined()
     }
   })
-  it("has servers that answer everybody when they stop, also who asks in that moment", () => {
+  it("has servers that answer everybody when they stop, also who asks in that moment", long, () => {
     let refused = 0
     for (let seed = 1; seed <= 100; seed++) {
       const chance = new Chance(seed, 2)

@@ -2,8 +2,9 @@
 import { expect, onTestFinished, test, vi } from "vitest"
 import { fuzzRuntime } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
 import { Batching } from "../../../../../src/shell/replica/Batching.ts"
+import { long } from "../../../../support/long.ts"
 
-test("in some runs, a leader delays a batch for group commit", async () => {
+test("in some runs, a leader delays a batch for group commit", long, async () => {
   const isDue = vi.spyOn(Batching.prototype, "isDue")
   onTestFinished(() => isDue.mockRestore())
   expect((await fuzzRuntime({ servers: 3, runs: 20, seed: 1 })).failure).toBeUndefined()

@@ -10,6 +10,7 @@ import type { Finding, Report } from "../../../../../check/tools/driver/campaign
 import { parseSavedRun, savedRunText } from "../../../../../check/tools/driver/report/savedRun.ts"
 import { textOf } from "../../../../../check/tools/driver/report/text.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
+import { long } from "../../../../support/long.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
 import { exampleAs, original, refusedSnapshot, unansweredCandidate, type Variant } from "./variants.ts"
 
@@ -45,7 +46,7 @@ describe("a deadlock", () => {
       ["an unanswered candidate", unansweredCandidate, { scenario: "none" }, /^Stuck without a leader: RequestVote/],
       ["a refused snapshot", refusedSnapshot, staleTail, /^Stuck with a leader: InstallSnapshot$/]
     ] as const
-  )("by %s is shrunk, saved and replayed", async ([, variant, options, signature]) => {
+  )("by %s is shrunk, saved and replayed", long, async ([, variant, options, signature]) => {
     const adapter = exampleAs(variant, quick)
     const report = await drive(adapter, options)
     const finding = findingOf(report)

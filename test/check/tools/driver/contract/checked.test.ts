@@ -8,7 +8,7 @@ import { loadAdapter } from "../../../../../check/tools/driver/stages/loadAdapte
 import { starterFiles } from "../../../../../check/tools/driver/stages/starter.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
 import { example, graded, other, renamed, written } from "./solutions.ts"
-import { longTest } from "../../../../support/tier.ts"
+import { slowTest } from "../../../../support/tier.ts"
 
 test("a finding names the method, the rule and the lesson, and its saved run passes after the fix", async () => {
   const mistake = ["this.vote = candidate", ""]
@@ -68,7 +68,7 @@ const findingOf = async (edits, stage) => {
 
 const withMethod = (text) => ["  private end()", `  ${text}\n  private end()`]
 
-longTest("a helper that only checks the term is not blamed for the log", async () => {
+slowTest("a helper that only checks the term is not blamed for the log", async () => {
   const sharedHelper = [
     ...withMethod('accept(m) { this.rearm(); this.role = "follower" }'),
     '    this.rearm()\n    this.role = "follower"',

@@ -11,6 +11,7 @@ import { stepLessons } from "../../../../../check/tools/driver/explanation/stepR
 import { drive, pageOf, textOf } from "../../../../../entries/drive.ts"
 import { blank } from "../../../../../check/tools/driver/run/lines.ts"
 import type { Exchange } from "../../../../../check/tools/driver/run/Run.ts"
+import { long } from "../../../../support/long.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 import { mistakes } from "./mistakes.ts"
 
@@ -43,7 +44,7 @@ test.each<[keyof typeof mistakes, RegExp, string]>([
   ["a compaction of one entry too many", /Compaction: .* changes the rest of its log/, "snapshots"],
   ["an unsaved snapshot", /Compaction: .* restarts with none/, "snapshots"],
   ["a refused snapshot", /Stuck: /, "snapshots"]
-])("%s is explained", async (mistake, headline, lesson) => {
+])("%s is explained", long, async (mistake, headline, lesson) => {
   const text = textOf(await drive(mistakes[mistake], { seed: 3 }))
   expect(text.split("\n")[0]).toMatch(headline)
   expect(text).toContain(`Lesson: lockstep playground --lesson ${lesson}\n`)
@@ -64,7 +65,7 @@ test("programs see the rule and the signature of the failed check", async () => 
   expect(textOf(report)).not.toContain("AppendEntries 3")
 })
 
-test("a livelock shows its cycle before its steps", async () => {
+test("a livelock shows its cycle before its steps", long, async () => {
   const report = await drive(mistakes["a refused snapshot"])
   for (const shown of [textOf(report), pageOf(report)]) {
     expect(shown).toMatch(/cycle of messages[^]*InstallSnapshot[^]*The states after[^]*The run \(/)

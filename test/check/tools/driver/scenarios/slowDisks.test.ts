@@ -4,6 +4,7 @@ import { type Reply, type Request, transports } from "../../../../../check/tools
 import { drive } from "../../../../../check/tools/driver/campaign/drive.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import { scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { long } from "../../../../support/long.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
 import { stepsToLoss } from "./playing.ts"
 
@@ -42,7 +43,7 @@ describe.each(transports)("followers with slow disks, over %s", (transport) => {
   })
 })
 
-test("a correct Raft with slow disks passes, and recovers in every run", async () => {
+test("a correct Raft with slow disks passes, and recovers in every run", long, async () => {
   const { summary, verdict } = await drive(withSlowFollowers(exampleWith({})), { runs: 50 })
   expect(verdict).toBe("passed")
   expect(summary.recovery).toMatchObject({ recovered: 50, unjudged: 0 })

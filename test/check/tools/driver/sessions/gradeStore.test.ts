@@ -5,9 +5,10 @@ import { starterFiles } from "../../../../../check/tools/driver/stages/starter.t
 import { chapter, sections } from "../../../../../check/tools/driver/sessions/sections.ts"
 import { readFileSync } from "node:fs"
 import { gradeStore, storeText } from "../../../../../check/tools/driver/sessions/gradeStore.ts"
+import { long } from "../../../../support/long.ts"
 import { exampleWith } from "../campaign/exampleWith.ts"
 import { classics, dropsWaitingRetry, edited, graded, load } from "./variants.ts"
-import { longTest } from "../../../../support/tier.ts"
+import { slowTest } from "../../../../support/tier.ts"
 
 const [empty, solved] = [starterFiles()["store.ts"]!, starterFiles(5)["store.ts"]!]
 
@@ -19,7 +20,7 @@ test.for(
     ["Stage 5: Returns all", "violated", "Server.snapshot"],
     ["Stage 5: Replaces the state", "violated", "Server.restore"]
   ] as const
-)("the starter, solved up to %s, is %s at %s", async ([mark, verdict, method]) => {
+)("the starter, solved up to %s, is %s at %s", long, async ([mark, verdict, method]) => {
   const text = solved.slice(0, solved.indexOf(mark)) + empty.slice(empty.indexOf(mark))
   expect(await graded(text)).toMatchObject({ verdict, finding: { method } })
 })
@@ -33,7 +34,7 @@ test("a search that is too short to restore a snapshot is undecided", async () =
   expect(await graded(solved, { runs: 20 })).toMatchObject({ verdict: "undecided" })
 })
 
-test.for(classics)("%s is blamed on %s, in a short illegal history", async ([, method, section, ...edits]) => {
+test.for(classics)("%s is blamed on %s, in a short illegal history", long, async ([, method, section, ...edits]) => {
   expect(await graded(edited(edits))).toMatchObject({
     verdict: "violated",
     finding: {
@@ -45,13 +46,13 @@ test.for(classics)("%s is blamed on %s, in a short illegal history", async ([, m
   })
 })
 
-test("a leader that nothing disturbs commits its entries, also if the store proposes no more", async () => {
+test("a leader that nothing disturbs commits its entries, also if the store proposes no more", long, async () => {
   const grade = await graded(edited([dropsWaitingRetry]))
   expect(grade).toMatchObject({ verdict: "incomplete", finding: { method: "Server.request" } })
   expect(storeText(grade, "", undefined)).toMatch(/proposes entry[^]*is elected in term/)
 })
 
-longTest("a finding lists the private methods of the faulty call", async () => {
+slowTest("a finding lists the private methods of the faulty call", async () => {
   const grade = await graded(edited([["seq <= session.seq", "seq === session.seq"]]))
   expect(grade).toMatchObject({ finding: { method: "Server.apply", helpers: ["execute"] } })
   expect(storeText(grade, "", undefined).replaceAll(/\s+/g, " ")).toContain("The mistake is there, or in `execute`")

@@ -5,6 +5,7 @@ import { expect, test } from "vitest"
 import { shards } from "../../../../../check/tools/driver/shards/gradeShards.ts"
 import { chapter, sections } from "../../../../../check/tools/driver/shards/sections.ts"
 import { starterFiles } from "../../../../../check/tools/driver/stages/starter.ts"
+import { long } from "../../../../support/long.ts"
 import { edited, endless, graded, illegal, lateGet, ofRebalance, rememberedRefusal, tableOfGroup } from "./variants.ts"
 
 const [empty, solved] = [starterFiles()["shards.ts"]!, starterFiles(6)["shards.ts"]!]
@@ -22,7 +23,7 @@ test.for(
     ["Stage 6: Returns all", "Server.snapshot"],
     ["Stage 6: Replaces the state", "Server.restore"]
   ] as const
-)("the starter, solved up to %s, is asked for %s", async ([mark, method]) => {
+)("the starter, solved up to %s, is asked for %s", long, async ([mark, method]) => {
   const end = solved.indexOf("Stage 6: Returns whether")
   const blank = empty.slice(empty.indexOf(mark), empty.indexOf("Stage 6: Returns whether"))
   const grade = await graded(solved.slice(0, solved.indexOf(mark)) + blank + solved.slice(end))
@@ -55,6 +56,7 @@ test("a timeline has only the events that lead to the mistake and its consequenc
 
 test.for([1, 2, 3, 4, 5])(
   "with seed %i, the first run catches a late get that lowers the saved number",
+  long,
   async (seed) => {
     expect(await graded(edited([lateGet]), { seed, runs: 1 })).toMatchObject({
       verdict: "violated",
@@ -80,7 +82,7 @@ test("the timeline of a repeated refusal has the first refusal", async () => {
   expect(lines.slice(0, arrival)).toContainEqual(expect.stringContaining(refusal))
 })
 
-test.for([illegal[0]!, ...ofRebalance])("%s: the finding names %s", async ([, method, section, ...edits]) => {
+test.for([illegal[0]!, ...ofRebalance])("%s: the finding names %s", long, async ([, method, section, ...edits]) => {
   expect(await graded(edited(edits))).toMatchObject({
     verdict: "violated",
     finding: { method, section: sections[section] }

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest"
 import { checkLinearizable, kv, OnlineChecker, OnlineFeed } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 import { seed } from "../../../../support/seed.ts"
 
 const put = (client, call, end, value = "a") => ({
@@ -71,7 +72,7 @@ const busyHistory = (length) => {
   return operations
 }
 
-test("busy clients of a correct store pass, and a late stale read is noticed", () => {
+test("busy clients of a correct store pass, and a late stale read is noticed", long, () => {
   const operations = busyHistory(1500)
   expect(resultOf(operations).verdict).toBe("ok")
   const last = [put(0, 9000, 9001), put(0, 9002, 9003, "b"), get(0, 9003, 9004, "a")]

@@ -16,6 +16,7 @@ import {
   Undecided,
   verifyFiles
 } from "../../../../../entries/linearizability.ts"
+import { long } from "../../../../support/long.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const put = (client, value, call, end) => ({ client, op: "put", key: "k", value, output: null, call, return: end })
@@ -126,7 +127,7 @@ const hasOrder = (left, client, value = null) =>
     && hasOrder(left.toSpliced(n, 1), client, x.op === "put" ? x.value : value)
   )
 
-test("with one wrong read, the verdict is that of a brute force", async () => {
+test("with one wrong read, the verdict is that of a brute force", long, async () => {
   const verdicts = new Set()
   await fc.assert(
     fc.property(scripts(3), fc.nat(), fc.nat(), (clients, read, write) => {

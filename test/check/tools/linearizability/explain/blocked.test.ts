@@ -7,6 +7,7 @@ import { randomHistories } from "../../../../../check/runs/histories/linearizabi
 import { checkLinearizable, explanationText, History, sequential } from "../../../../../entries/linearizability.ts"
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 import { withStepClock } from "../stepClock.ts"
 
 /** The checksum gives each order of saves a state of its own. */
@@ -41,7 +42,7 @@ test("a key names its faulty call after an undecided key has taken all the time"
   expect(blamed(checkLinearizable([...saves(40, 4, 28), ...hard], withStepClock(document, 1)))).toEqual([28, undefined])
 })
 
-test.for([40, 2000])("the steps of an explanation grow with those of the verdict, for %d calls", (calls) => {
+test.for([40, 2000])("the steps of an explanation grow with those of the verdict, for %d calls", long, (calls) => {
   const history = saves(calls, 4, calls - 12)
   const model = withStepClock(document, 0.001)
   checkLinearizable(history, model, { explanations: false })
@@ -50,7 +51,7 @@ test.for([40, 2000])("the steps of an explanation grow with those of the verdict
   expect(performance.now()).toBeLessThan(20 * verdictMs + 500)
 })
 
-test("fifty illegal keys of a sequential model take at most five times the steps of one", () => {
+test("fifty illegal keys of a sequential model take at most five times the steps of one", long, () => {
   let steps = 0
   const model = sequential(document.init, {
     save: (state, value) => {

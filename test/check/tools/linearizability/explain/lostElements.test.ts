@@ -12,6 +12,7 @@ import type { Model, Operation } from "../../../../../entries/linearizability.ts
 import { stateAfter } from "../../../../../check/tools/linearizability/models/unorderedQueue.ts"
 import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 import { seed } from "../../../../support/seed.ts"
 import { sized } from "../../../../support/tier.ts"
 
@@ -57,6 +58,7 @@ const lossy = (random: Random, isFifo: boolean, timeouts: number) => {
 describe.for([queue, unorderedQueue])("$name", (model) => {
   test.for([0, 8])(
     "with timeouts in %s percent of the dequeues, the call that a report blames is wrong",
+    long,
     (timeouts) => {
       const random = new Random(seed)
       const met = { illegal: 0, redirected: 0 }
@@ -157,7 +159,7 @@ test("a large loss gets a short report", () => {
     .toBeLessThan(200)
 })
 
-test("the report on a large loss does not step through the whole queue, which each step would copy", () => {
+test("the report on a large loss does not step through the whole queue, which each step would copy", long, () => {
   const stepsFor = (elements) => {
     const enqueues = Array.from({ length: elements }, (_, n) => call(0, "enq", n, 2 * n, 2 * n + 1))
     using step = vi.spyOn(unorderedQueue, "step")

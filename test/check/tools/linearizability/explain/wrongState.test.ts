@@ -7,6 +7,7 @@ import type { Model } from "../../../../../check/tools/linearizability/history/M
 import type { Explanation } from "../../../../../check/tools/linearizability/history/Result.ts"
 import { counter } from "../../../../../check/tools/linearizability/models/counter.ts"
 import { explanationText } from "../../../../../check/tools/linearizability/pictures/Timeline.ts"
+import { long } from "../../../../support/long.ts"
 
 const at = (call: number, op: string, value: number | null, output: number | null = null): Operation => ({
   client: 1,
@@ -53,7 +54,7 @@ test.each([
   expect(explain(operations).reason).toBe(`client 1's ${reason}`)
 })
 
-test("a custom model's state is named, and the search for a core gives up", () => {
+test("a custom model's state is named, and the search for a core gives up", long, () => {
   // With 10 of each size unknown, a full search has 11^5 states, and finds that the read alone is a core.
   const operations = [...adds(50, 5), at(1000, "read", null, 155)]
   const model: Model = { name: "hits", init: 0, step: counter.step }
@@ -73,7 +74,7 @@ test("a stale read of a counter keeps its name", () => {
   expect(explain([...adds(80, 5), at(1000, "read", null, 235)]).reason).toMatch(/^a stale read/)
 })
 
-test("the timeline shows only the end of a large core that was not shrunk", () => {
+test("the timeline shows only the end of a large core that was not shrunk", long, () => {
   const explainable = { key: "hits", operations: doubled.length, explanation: explain(doubled) }
   expect(explanationText(History.of(doubled), counter, explainable)).toContain("75 other operations are not shown")
 })

@@ -9,6 +9,7 @@ import type { Json } from "../../../../../entries/linearizability.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
 import { utf16Forms } from "../../../../support/encodings.ts"
+import { long } from "../../../../support/long.ts"
 import { temporaryDirectory } from "../../../../support/temporary.ts"
 
 const folder = temporaryDirectory()
@@ -477,7 +478,7 @@ describe("files of Jepsen and other tools are read without conversion", () => {
     }
   })
 
-  test("a file with over 65,536 operation names is refused with its line", async () => {
+  test("a file with over 65,536 operation names is refused with its line", long, async () => {
     const names = Array.from(
       { length: 2 ** 16 + 1 },
       (_, i) => `{"client":1,"op":"w${i}","key":"x","value":1,"call":${i},"return":${i},"output":null}`

@@ -12,6 +12,7 @@ import { canonical, Texts } from "../../../../../check/tools/linearizability/his
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { TransactionEvents } from "../../../../../check/tools/transactions/input/events.ts"
+import { long } from "../../../../support/long.ts"
 
 const words = "nil nile true 0 007 -3 1.5 2N 999999999999999 12345678901234567890 :timeout :é :Aa :BB sym \\] ##Inf"
 const compounds =
@@ -73,7 +74,7 @@ const mistakeIn = (text: string, cut: number, sink: Sink<Event>, onFast?: () => 
 
 const RUNS = 1500
 
-test("the fast path gives the events, lines and errors of the general reader", () => {
+test("the fast path gives the events, lines and errors of the general reader", long, () => {
   const random = new Random(1)
   let [fast, refused] = [0, 0]
   for (let run = 0; run < RUNS; run++) {
@@ -92,7 +93,7 @@ test("the fast path gives the events, lines and errors of the general reader", (
   expect(refused).toBeGreaterThan(RUNS / 10)
 })
 
-test("the fast path gives the transactions, notes and errors of the general reader", () => {
+test("the fast path gives the transactions, notes and errors of the general reader", long, () => {
   const random = new Random(2)
   let [scanned, accepted] = [0, 0]
   for (let run = 0; run < RUNS; run++) {

@@ -9,6 +9,7 @@ import {
   sequential
 } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 
 const op = (client, op, value, call, end, output = null) => ({ client, op, key: "k", value, call, return: end, output })
 const inTurn = (calls) => calls.map(([name, value, output], i) => op(0, name, value, 2 * i, 2 * i + 1, output))
@@ -77,7 +78,7 @@ describe.each([
     expect(check(history, model).verdict).toBe("ok")
   })
 
-  test("agrees with a search that merges no orders, on random histories", () => {
+  test("agrees with a search that merges no orders, on random histories", long, () => {
     const [random, exact] = [new Random(1), sequential({}, names.program, { hash: JSON.stringify })]
     const verdicts = Array.from({ length: 300 }, () => {
       const history = randomHistory(random)
@@ -90,6 +91,7 @@ describe.each([
 
   test.each([["repeated", "ok"], ["paid", "illegal"]])(
     "takes a retry that is %s, after 40 payments, for %s",
+    long,
     (last, verdict) => {
       const model = sequential(
         { paid: {}, latest: null },
@@ -133,7 +135,7 @@ describe.each([
     }
   )
 
-  test("agrees with a search that merges no orders, if the order moves between objects", () => {
+  test("agrees with a search that merges no orders, if the order moves between objects", long, () => {
     const inner = Object.entries(names.program).map(([name, callee]) => [name, (state, value) => {
       const side = name === "list" ? "shown" : "draft"
       const [next, output] = callee(state[side], value)
@@ -239,14 +241,21 @@ test("a listing after the violation needs no exact search", () => {
   expect(checkLinearizable(history, names, options).verdict).toBe("illegal")
 })
 
-test("a long history with a violation takes few calls for each operation, which leaves time to explain it", () => {
-  let calls = 0
-  const model = sequential({}, { ...names.program, add: (all, n) => (calls++, [{ ...all, [`n${n % 30}`]: n }, null]) })
-  const adds = Array.from({ length: 2000 }, (_, i) => op(i % 2, "add", i, 2 * i, 2 * i + 3))
-  const history = [...adds, op(0, "count", null, 9000, 9001, 31)]
-  expect(checkLinearizable(history, model, { timeoutMs: 100_000, explanations: false }).verdict).toBe("illegal")
-  expect(calls).toBeLessThan(60 * history.length)
-})
+test(
+  "a long history with a violation takes few calls for each operation, which leaves time to explain it",
+  long,
+  () => {
+    let calls = 0
+    const model = sequential(
+      {},
+      { ...names.program, add: (all, n) => (calls++, [{ ...all, [`n${n % 30}`]: n }, null]) }
+    )
+    const adds = Array.from({ length: 2000 }, (_, i) => op(i % 2, "add", i, 2 * i, 2 * i + 3))
+    const history = [...adds, op(0, "count", null, 9000, 9001, 31)]
+    expect(checkLinearizable(history, model, { timeoutMs: 100_000, explanations: false }).verdict).toBe("illegal")
+    expect(calls).toBeLessThan(60 * history.length)
+  }
+)
 
 test.each(Object.entries({ checkLinearizable, checkSequential }))(
   "%s allows another key in the middle, which reversing keeps",
@@ -276,7 +285,7 @@ test("the explanation blames the wrong call after a long search, and not the las
   expect(checkLinearizable(history, names, { timeoutMs: 100_000 }).keys[0].explanation.blocked).toBe(10)
 })
 
-test("the explanation of twenty inserts with one id runs the model a bounded number of times", () => {
+test("the explanation of twenty inserts with one id runs the model a bounded number of times", long, () => {
   let calls = 0
   // The searches take turns by the clock, so each call takes 5 µs on every machine.
   const clock = vi.spyOn(performance, "now").mockImplementation(() => calls / 200)
@@ -287,7 +296,7 @@ test("the explanation of twenty inserts with one id runs the model a bounded num
   expect(calls).toBeLessThan(400_000)
 })
 
-test("a rare dependence on the order is also found in a large state", () => {
+test("a rare dependence on the order is also found in a large state", long, () => {
   const model = sequential(
     { line: {}, catalogue: Array.from({ length: 500 }, (_, id) => ({ id })) },
     {

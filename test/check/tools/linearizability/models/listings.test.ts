@@ -8,6 +8,7 @@ import {
   OnlineFeed,
   sequential
 } from "../../../../../entries/linearizability.ts"
+import { long } from "../../../../support/long.ts"
 import { sized } from "../../../../support/tier.ts"
 import { timed } from "./entries.ts"
 
@@ -63,7 +64,7 @@ const checks = {
 describe("concurrent inserts", () => {
   const listings = ["keys", "names", "text", "lines", "links", "newestFirst", "firstThree", "latestThree"]
 
-  test.for(sized(["names"], listings))("pass offline, with the listing %s", (view) => {
+  test.for(sized(["names"], listings))("pass offline, with the listing %s", long, (view) => {
     expect(checks.checkLinearizable(burst(eight, view), table).verdict).toBe("ok")
   })
 
@@ -99,15 +100,19 @@ describe("concurrent inserts", () => {
     )
   })
 
-  test.for(sized(["sorted"], ["sorted", "count"]))("are decided in twenty rounds of five, with the view %s", (view) => {
-    const all = ids(Array.from({ length: 100 }, (_, n) => n))
-    const adds = all.map((id, n) => [n % 5, "add", id, null, 20 * Math.floor(n / 5), 20 * Math.floor(n / 5) + 10])
-    const verdicts = [undefined, "u81"].map((lost) => {
-      const output = views[view](all.filter((id) => id !== lost).reduce(added, {}))
-      return checks.checkLinearizable(timed(...adds, [0, view, null, output, 500, 501]), table).verdict
-    })
-    expect(verdicts).toEqual(["ok", "illegal"])
-  })
+  test.for(sized(["sorted"], ["sorted", "count"]))(
+    "are decided in twenty rounds of five, with the view %s",
+    long,
+    (view) => {
+      const all = ids(Array.from({ length: 100 }, (_, n) => n))
+      const adds = all.map((id, n) => [n % 5, "add", id, null, 20 * Math.floor(n / 5), 20 * Math.floor(n / 5) + 10])
+      const verdicts = [undefined, "u81"].map((lost) => {
+        const output = views[view](all.filter((id) => id !== lost).reduce(added, {}))
+        return checks.checkLinearizable(timed(...adds, [0, view, null, output, 500, 501]), table).verdict
+      })
+      expect(verdicts).toEqual(["ok", "illegal"])
+    }
+  )
 })
 
 describe("the online checker", () => {
@@ -171,7 +176,7 @@ describe("a correct history is never illegal, wherever the time runs out", () =>
     expect(verdictsOf(checks[entry], after("keys", ["b", "a", "c"]), limits)).toEqual(new Set(["unknown", "ok"]))
   })
 
-  test.for(["checkLinearizable", "OnlineChecker"])("in the exact search, in %s", (entry) => {
+  test.for(["checkLinearizable", "OnlineChecker"])("in the exact search, in %s", long, (entry) => {
     const history = after("latePage", ["d", "b", "e", "a", "c"])
     expect(verdictsOf(checks[entry], history, [...limits, 700])).toEqual(
       new Set(["unknown", "ok"])

@@ -21,6 +21,7 @@ import {
   OnlineChecker,
   sequential
 } from "../../../../../entries/linearizability.ts"
+import { long } from "../../../../support/long.ts"
 import { seed } from "../../../../support/seed.ts"
 import { feed, fileWith, modelFrom, saved, verify } from "../entrances.ts"
 import { asItWas, historyOf, isLinearizable, modelOf, poolOf, services } from "./choices.ts"
@@ -44,7 +45,7 @@ const byDepth = (operations, model) => {
 }
 const lost = (x) => ({ ...x, return: null, output: null })
 
-test.for(Object.keys(services))("%s agrees with a brute force on verdicts, blamed calls and cores", (name) => {
+test.for(Object.keys(services))("%s agrees with a brute force on verdicts, blamed calls and cores", long, (name) => {
   const [service, random, verdicts] = [services[name], new Random(seed), new Set()]
   for (let n = 0; n < 100; n++) {
     const history = historyOf(service, random, { calls: 8, clients: 3, loss: n % 3 * 0.15 })
@@ -190,7 +191,7 @@ describe("a model in a module", () => {
   const source = `(await import("${url("choices.ts")}")).modelOf((await import("${url("choices.ts")}")).poolOf(3))`
   const [first, second, third] = serial(["take", null, 2], ["take", null, 0], ["take", null, 0])
 
-  test("works with verify, whose page has no trace of the sets", async () => {
+  test("works with verify, whose page has no trace of the sets", long, async () => {
     const [model, html] = [await modelFrom(source), fileWith("", "html")]
     expect((await verify([lost(first), second], model)).verdict).toBe("ok")
     const args = ["verify", "--model", model.path, "--html", html, saved([lost(first), { ...second, output: 9 }])]

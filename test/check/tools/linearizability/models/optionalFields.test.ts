@@ -3,6 +3,7 @@
 import { expect, test } from "vitest"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { checkBoundedStaleness, oneOf, OnlineChecker, sequential } from "../../../../../entries/linearizability.ts"
+import { long } from "../../../../support/long.ts"
 import { seed } from "../../../../support/seed.ts"
 import { sized } from "../../../../support/tier.ts"
 import { assertion, feed, fileWith, functions, verify } from "../entrances.ts"
@@ -105,7 +106,7 @@ const fromFile = (history, model) => {
 
 const BOUND = 4
 
-test.for(["choices", "a program", "a step"])("each entrance agrees with the brute force on %s", async (kind) => {
+test.for(["choices", "a program", "a step"])("each entrance agrees with the brute force on %s", long, async (kind) => {
   const random = new Random(seed)
   const service = { init, call, program: (any) => program(kind === "choices" ? any : first) }
   const met = new Set()

@@ -11,6 +11,7 @@ import {
 import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 import type { Model } from "../../../../../entries/linearizability.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 import { seed } from "../../../../support/seed.ts"
 import { sized } from "../../../../support/tier.ts"
 import { specifications } from "./specifications.ts"
@@ -102,7 +103,7 @@ describe.for(variants)("$name agrees with its specification", ({ model, name, sp
     expect(met.size).toBe(2 * ways.length)
   }
 
-  test("offline, through a feed, and for sequential consistency", () => {
+  test("offline, through a feed, and for sequential consistency", long, () => {
     for (const { history, text, verdict } of cases(["timeout", "applied"])) {
       const operations = history.map(operationOf)
       const offline = checkLinearizable(operations, model).keys[0]!
@@ -122,7 +123,7 @@ describe.for(variants)("$name agrees with its specification", ({ model, name, sp
     }
   })
 
-  test("online, where a call may complete without its output", () => {
+  test("online, where a call may complete without its output", long, () => {
     for (const { history, text, verdict } of cases(["timeout", "applied", "completed"]))
       expect(onlineVerdict(history, model), text).toBe(verdict)
   })

@@ -3,6 +3,7 @@ import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { expect, test } from "vitest"
 import { OnlineChecker, sequential } from "../../../../../entries/linearizability.ts"
+import { long } from "../../../../support/long.ts"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc")
@@ -14,7 +15,7 @@ const liveBufferBytes = () => {
   return process.memoryUsage().arrayBuffers
 }
 
-test("idle keys beside a busy one hold fewer bytes in buffers than the checker counts", () => {
+test("idle keys beside a busy one hold fewer bytes in buffers than the checker counts", long, () => {
   const checker = new OnlineChecker(sequential(0, { put: (_, value) => [value, null] }), { timeoutMs: Infinity })
   const before = liveBufferBytes()
   for (let i = 0; i < 20_000; i++) {

@@ -7,6 +7,7 @@ import { lostUpdate, rightServer, staleCache } from "../../../../../examples/lin
 import type { Server } from "../../../../../examples/linearizability/servers.ts"
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { Schedule } from "../../../../../check/tools/linearizability/testing/Schedule.ts"
+import { long } from "../../../../support/long.ts"
 
 const key = fc.constantFrom("x", "y")
 const value = fc.constantFrom("a", "b")
@@ -23,7 +24,7 @@ describe("concurrent clients", () => {
     for (const seed of seeds.slice(0, 3)) expect((await check(rightServer, seed)).failed).toBe(false)
   })
 
-  test.each([["a lost update", lostUpdate], ["a stale cache", staleCache]])("find %s with every seed, and make it small", async (_, system) => {
+  test.each([["a lost update", lostUpdate], ["a stale cache", staleCache]])("find %s with every seed, and make it small", long, async (_, system) => {
     const sizes: Array<number> = []
     for (const seed of seeds) {
       const { counterexample, errorInstance } = await check(system, seed)

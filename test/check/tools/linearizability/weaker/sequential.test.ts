@@ -8,6 +8,7 @@ import { cas, register } from "../../../../../check/tools/linearizability/models
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { checkSequential } from "../../../../../check/tools/linearizability/weaker/sequential.ts"
 import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
+import { long } from "../../../../support/long.ts"
 
 const op = (client: number, name: string, key: string, value: Json, times: readonly [number, number | null], output: Json = null): Operation =>
   ({ client, op: name, key, value, call: times[0], return: times[1], output })
@@ -111,7 +112,7 @@ const words: Readonly<Record<string, { readonly model: Model; readonly call: (r:
 // clients that overlap themselves, equal times and unknown outcomes.
 describe.each(Object.keys(words))("random histories: %s", (name) => {
   const { call, model } = words[name]!
-  test("have the verdict of the definition", () => {
+  test("have the verdict of the definition", long, () => {
     const random = new Random(3)
     const count = { ok: 0, illegal: 0, unknown: 0 }
     for (let h = 0; h < HISTORIES; h++) {

@@ -16,6 +16,7 @@ import type { Json, Operation, Workload } from "../../../../../entries/lineariza
 import { echo } from "../../../../../check/tools/linearizability/workloads/echo.ts"
 import { subsetSums } from "../../../../../check/tools/linearizability/workloads/subsetSums.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
+import { long } from "../../../../support/long.ts"
 import {
   bankDefinition,
   counterDefinition,
@@ -109,7 +110,7 @@ const cases: ReadonlyArray<readonly [string, Workload, Calls, Definition]> = [
 ]
 
 describe.each(cases)("%s", (_, workload, calls, definition) => {
-  test("has the verdict of its definition, and a violation names an operation that is wrong", () => {
+  test("has the verdict of its definition, and a violation names an operation that is wrong", long, () => {
     const random = new Random(1)
     const counts = { ok: 0, illegal: 0, unknown: 0 }
     for (let i = 0; i < 2000; i++) {

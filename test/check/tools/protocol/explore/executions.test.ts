@@ -6,8 +6,9 @@ import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { same } from "../../../../../check/tools/protocol/values/index.ts"
 import { twoPhase } from "../../../../../bench/protocol/twin.ts"
 import { runDetailsOf } from "../../../../../check/tools/support/fastCheck.ts"
+import { long } from "../../../../support/long.ts"
 
-test("every step is a step of the protocol, and a seed gives the same executions", async () => {
+test("every step is a step of the protocol, and a seed gives the same executions", long, async () => {
   const protocol = twoPhase(3)
   const sample = () => fc.sample(executions<any>(protocol, { length: 6 }), { seed: 1, numRuns: 250 })
   const all = await sample()

@@ -1,6 +1,7 @@
 // Goal: the audit of order finds a bug behind many steps that can fail, where a random walk does not arrive.
 import { expect, test } from "vitest"
 import { each, explore, same, textOf } from "../../../../../entries/protocol.ts"
+import { long } from "../../../../support/long.ts"
 
 const bidders = [..."abcde"]
 const first = ([bidder]) => bidder
@@ -25,12 +26,16 @@ test.each([
   { before: 0, after: 12, broke: "d" },
   { before: 0, after: 25, broke: "d" },
   { before: 20, after: 20, broke: "d" }
-])("the first bidder $broke cannot pay, with $before steps before the bids and $after after them", async (shape) => {
-  const { behaviour, property, verdict } = await explore(auction(shape))
-  expect([verdict, property]).toEqual(["violated", "Paid"])
-  expect(behaviour).toHaveLength(1 + shape.before + 5 + shape.after + 1)
-  expect(behaviour.find(({ action }) => action === "Bid").args).toEqual([shape.broke])
-})
+])(
+  "the first bidder $broke cannot pay, with $before steps before the bids and $after after them",
+  long,
+  async (shape) => {
+    const { behaviour, property, verdict } = await explore(auction(shape))
+    expect([verdict, property]).toEqual(["violated", "Paid"])
+    expect(behaviour).toHaveLength(1 + shape.before + 5 + shape.after + 1)
+    expect(behaviour.find(({ action }) => action === "Bid").args).toEqual([shape.broke])
+  }
+)
 
 test("the finding names no seed, because a random walk with that seed would not repeat it", async () => {
   expect(textOf(await explore(auction({ before: 12 })))).not.toContain("one walk with the seed")
@@ -65,7 +70,7 @@ test("a receiver that finds the oldest message of its channel holds", async () =
     .toMatchObject({ verdict: "holds" })
 })
 
-test("a grow-only set that uses structuredClone holds", async () => {
+test("a grow-only set that uses structuredClone holds", long, async () => {
   const ids = [..."abc"]
   const added = (s, id, items) => {
     const next = structuredClone(s)

@@ -7,6 +7,7 @@ import type { ExploreOptions } from "../../../../../check/tools/protocol/explore
 import { ThreadsDisagree } from "../../../../../check/tools/protocol/explore/jobs.ts"
 import { Reached } from "../../../../../check/tools/protocol/explore/Reached.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
+import { long } from "../../../../support/long.ts"
 import { threadOf, withHelpers } from "./helpers.ts"
 import type { Load } from "./helpers.ts"
 
@@ -70,7 +71,7 @@ describe.each([[[2]], [[1, 3, 40]]])("with helpers that lag by %j, the finding i
       {},
       "holds"
     ]
-  ])("%s", async (_, load, options, verdict) => {
+  ])("%s", long, async (_, load, options, verdict) => {
     const finding = await withHelpers(load, options, lags)
     expect(finding).toEqual(await explore(load(false), options))
     expect(finding.verdict).toBe(verdict)
@@ -109,7 +110,7 @@ describe("a helper tries the opposite of a state", () => {
   test.each<[string, Load]>([
     ["in another order", () => twice(new Set([1, 2]), () => new Set([2, 1]), ([first]) => first === 2)],
     ["with a copy of a constant", () => twice(leader, () => ({ ...leader }), (value) => value !== leader)]
-  ])("%s", async (_, load) => {
+  ])("%s", long, async (_, load) => {
     expect(await withHelpers(load)).toMatchObject({ verdict: "violated", property: "Even" })
   })
 })

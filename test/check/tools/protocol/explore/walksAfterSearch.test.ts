@@ -1,6 +1,7 @@
 // Goal: walks after a search find a dependence on order that the audits have left out, at a bounded cost.
 import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { each, explore } from "../../../../../entries/protocol.ts"
+import { long } from "../../../../support/long.ts"
 
 /** Five replicas reply in any order, and the coordinator copies from the one that `choose` picks. */
 const copying = (choose) => ({
@@ -103,7 +104,7 @@ test("a walk finds a bug of order although every path to it has duplicates", asy
     .toMatchObject({ property: "IsFresh", method: { kind: "walks" } })
 })
 
-test("the walks do not keep doubling a Set", async () => {
+test("the walks do not keep doubling a Set", long, async () => {
   const nodes = [..."abc"]
   const merged = (own, other) => {
     if ([...own].length > 1000) throw new Error("the Set keeps doubling")

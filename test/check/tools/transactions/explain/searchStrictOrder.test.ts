@@ -4,6 +4,7 @@ import { randomTransactions } from "../../../../../check/runs/histories/transact
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { levels, verifyTransactions } from "../../../../../entries/transactions.ts"
 import { transactionsOf } from "../../../../../check/tools/transactions/input/Transaction.ts"
+import { long } from "../../../../support/long.ts"
 import { auditExplanation } from "./auditExplanation.ts"
 import { fromNotation } from "../historyNotation.ts"
 
@@ -48,6 +49,7 @@ test("a transaction that reads only its own repeated writes does not make a hist
 
 test.each([["register", null, false], ["register", 0, false], ["append", null, false], ["register", 0, true]] as const)(
   "repeated values are decided as by brute force: %s, initially %s, coarse clock %s",
+  long,
   (workload, init, casual) => {
     const random = new Random(1)
     let refuted = 0

@@ -17,6 +17,7 @@ import { verifyTransactions } from "../../../../../check/tools/transactions/veri
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { holds } from "../../../../../check/runs/histories/transactions/bruteForce.ts"
 import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
+import { long } from "../../../../support/long.ts"
 
 const SNAPSHOTS = rungOf("snapshot-isolation")
 
@@ -81,7 +82,7 @@ test("an anomaly that only the search finds is shown among its own transactions"
   expect(found === "ok" ? found : found.placement.history.length).toBe(3)
 })
 
-test("a read that is hundreds of commits stale is refuted within ten steps for each transaction", () => {
+test("a read that is hundreds of commits stale is refuted within ten steps for each transaction", long, () => {
   const transactions = unstamped(simulate(3_000, 0))
   const reads = ({ aborted, operations }: Transaction) => aborted !== true && operations.every(([name]) => name === "r")
   const reader = transactions.findLastIndex((x) => reads(x) && x.operations.length === 3)

@@ -8,7 +8,7 @@ import { transactionsAt } from "../../../../../../check/tools/transactions/verif
 import type { TransactionsReport } from "../../../../../../check/tools/transactions/verify.ts"
 import { temporaryDirectory } from "../../../../../support/temporary.ts"
 import { generatePlume } from "../../../transactions/generatePlume.ts"
-import { longTest } from "../../../../../support/tier.ts"
+import { slowTest } from "../../../../../support/tier.ts"
 
 const directory = temporaryDirectory()
 
@@ -86,7 +86,7 @@ describe("the text format of Plume", () => {
     expect(report).toMatchObject({ verdict: "ok", operations: 2 })
   })
 
-  longTest(
+  slowTest(
     "decides read committed for a long file of whole sessions, and leaves the stronger levels undecided",
     async () => {
       const text = generatePlume(6_000)
