@@ -1,5 +1,5 @@
 /**
- * Server processes whose cluster file, flags, directories and version may change between starts. The cluster remembers
+ * Server processes whose cluster file, flags and directories may change between starts. The cluster remembers
  * the keys whose writes were acknowledged. It ends with its test, and prints the servers' last lines if that test fails.
  */
 import { execFile } from "node:child_process"
@@ -20,7 +20,6 @@ import type { Ended, Ports } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { askBy } from "../resp/redis/Redis.ts"
 import { prepared } from "../../../support/prepared.ts"
-import { lastReleaseFile } from "./OlderRelease.ts"
 
 type Ids = ReadonlyArray<string>
 export type Group = number | "controller"
@@ -47,11 +46,6 @@ export const passive: StartOptions = {
 }
 
 export const joining: StartOptions = { flags: ["--join"] }
-
-/** The commit of 0.9.2, the last release whose logs have no origin. */
-export const withoutOrigins = "d8a00155"
-
-export const olderProgram = (): string => lastReleaseFile(withoutOrigins, "joined/main.js")
 
 /** A user's machine in place of the store. */
 export const machineProgram = join(import.meta.dirname, "keysServer.ts")
@@ -149,7 +143,7 @@ export class EditableCluster {
   ): ServerProcess {
     const name = this.pathOf(`${id}-${this.#starts.length}`)
     writeFileSync(`${name}.json`, JSON.stringify({ ...this.#file, ...fields }))
-    // Older releases and the library need no prepared directory.
+    // The library needs no prepared directory.
     if (program === main()) prepared(data)
     const args = ["serve", "--cluster", `${name}.json`, "--id", id, "--data", data, ...flags]
     const server = new ServerProcess(id, [process.execPath, program, ...args], `${name}.log`)

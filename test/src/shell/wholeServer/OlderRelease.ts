@@ -39,7 +39,7 @@ const extract = (commit: string, files: ReadonlyArray<string>, prepare?: (direct
   return directory
 }
 
-/** The path of a file of a release from 0.3.0 on. `joined/main.js` is its command line, bundled as in Program.ts. */
+/** The path of a file of a release from 0.11.0 on. `joined/main.js` is its command line, bundled as in Program.ts. */
 export const lastReleaseFile = (commit: string, path: string): string => {
   const config = "test/support/joined.config.mjs"
   const files = [
@@ -50,7 +50,7 @@ export const lastReleaseFile = (commit: string, path: string): string => {
     "src",
     "check",
     "cli",
-    ...hasObject(`${commit}:entries`) ? ["entries"] : [],
+    "entries",
     "examples/replica"
   ]
   const bundle = (cwd: string): void => {

@@ -1,19 +1,8 @@
 // Goal: an edit of the servers in a cluster file changes no voter and loses no key, and the procedures in which that list
-// changes still work. Method: real processes, restarted with edited files, and release 0.9.2 from the git history.
+// changes still work. Method: real processes, restarted with edited files, and samples of 0.9.2.
 import { describe, expect, test } from "vitest"
-import { main } from "../../../support/Program.ts"
-import {
-  EditableCluster,
-  joining,
-  machineProgram,
-  olderProgram,
-  passive,
-  runningCluster,
-  singleServer,
-  withoutOrigins
-} from "./EditableCluster.ts"
+import { EditableCluster, joining, machineProgram, passive, runningCluster, singleServer } from "./EditableCluster.ts"
 import type { Group } from "./EditableCluster.ts"
-import { hasRelease, lastReleaseFile } from "./OlderRelease.ts"
 
 type Ids = ReadonlyArray<string>
 
@@ -21,9 +10,6 @@ const two = ["s1", "s2"]
 const three = [...two, "s3"]
 const four = [...three, "s4"]
 const five = [...four, "s5"]
-
-/** Release 0.9.2 is built from the git history, which a shallow clone lacks. */
-const withHistory = test.skipIf(!hasRelease(withoutOrigins))
 
 const keptVoters = "and keeps those voters"
 
@@ -288,14 +274,13 @@ describe("the list of servers may change in an ordinary procedure", () => {
     await cluster.expectKeys(["s2", "s3"])
   })
 
-  withHistory("a server is upgraded with a wrong list, which is then corrected", async () => {
-    const cluster = await runningCluster(two, {}, olderProgram())
-    await cluster.stop()
-    await cluster.start(["s1"], { program: main() })
-    await cluster.list(three).start(["s2"], { program: main() })
+  test("a server is upgraded with a wrong list, which is then corrected", async () => {
+    const cluster = await EditableCluster.ofSample("two", 12)
+    await cluster.list(two).start(["s1"])
+    await cluster.list(three).start(["s2"])
     await cluster.logged("s2", "configuration mismatch")
     await cluster.stop(["s2"])
-    await cluster.list(two).start(["s2"], { program: main() })
+    await cluster.list(two).start(["s2"])
     await cluster.write("s2")
     expect(cluster.logOf("s2")).not.toContain(keptVoters)
     await cluster.expectKeys(two)
@@ -313,23 +298,17 @@ describe("the list of servers may change in an ordinary procedure", () => {
   })
 })
 
-/** The commit of 0.9.3. */
-const withOrigins = "6d6ce88d"
-
-withHistory.for([
-  { kind: "unsharded", fields: {}, group: undefined },
-  { kind: "with sqlite and snapshots", fields: { storage: "sqlite", maxRaftStateBytes: 300 }, group: undefined },
-  { kind: "sharded", fields: { shards: 2, groups: { 1: three, 2: ["s3"] } }, group: 1 }
-])("directories that were rolled back from 0.9.3 to 0.9.2 serve after an upgrade: $kind", async (one) => {
-  const cluster = await runningCluster(three, one.fields, lastReleaseFile(withOrigins, "joined/main.js"))
-  for (const id of three) await expectVoters(cluster, id, { origin: three, voters: three, group: one.group })
-  for (const program of [olderProgram(), main()]) {
-    await cluster.stop()
-    await cluster.start(three, { program })
-    await cluster.write("s2")
-    await cluster.expectKeys(three)
-    await cluster.healthy(three)
-  }
+// 0.9.3 wrote the first twelve keys of each sample and its origin, and 0.9.2 then wrote six more.
+test.for([
+  { kind: "file", fields: {} },
+  { kind: "sqlite", fields: { storage: "sqlite", maxRaftStateBytes: 300 } },
+  { kind: "sharded", fields: { shards: 2, groups: { 1: three, 2: ["s3"] } } }
+])("directories that were rolled back from 0.9.3 to 0.9.2 serve after an upgrade: $kind", async ({ fields, kind }) => {
+  const cluster = await EditableCluster.ofSample(`rolled-back-${kind}`, 18)
+  await cluster.list(three, fields).start(three)
+  await cluster.write("s2")
+  await cluster.expectKeys(three)
+  await cluster.healthy(three)
   cluster.expectNoFailure()
 })
 

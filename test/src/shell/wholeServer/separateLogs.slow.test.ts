@@ -1,10 +1,8 @@
 // Goal: two logs with different origins never mix, the operator sees them and has a way out, and no member of a healthy
 // cluster is refused. Method: real processes, of which some begin a second log after an edit of the cluster file.
 import { describe, expect, test } from "vitest"
-import { main } from "../../../support/Program.ts"
-import { joining, olderProgram, passive, runningCluster, singleServer, withoutOrigins } from "./EditableCluster.ts"
-import type { EditableCluster, Group } from "./EditableCluster.ts"
-import { hasRelease } from "./OlderRelease.ts"
+import { EditableCluster, joining, passive, runningCluster, singleServer } from "./EditableCluster.ts"
+import type { Group } from "./EditableCluster.ts"
 
 const two = ["s1", "s2"]
 const three = [...two, "s3"]
@@ -345,20 +343,17 @@ describe("a member of the same log is not refused", () => {
     expectNoRefusal(cluster, three)
   })
 
-  // Release 0.9.2 is built from the git history, which a shallow clone lacks.
-  test.skipIf(!hasRelease(withoutOrigins))(
+  test(
     "after it missed the addition of s4 during an upgrade from 0.9.2, and returns with the new file",
     async () => {
-      const cluster = await runningCluster(three, {}, olderProgram())
-      const upgraded = { program: main() }
-      await cluster.stop()
-      await cluster.start(["s1", "s2"], upgraded)
+      const cluster = await EditableCluster.ofSample("three", 12)
+      await cluster.list(three).start(two)
       await cluster.admin("transfer", "s2")
       await cluster.write("s2")
-      await cluster.list(four).start(["s4"], { ...upgraded, ...joining })
+      await cluster.list(four).start(["s4"], joining)
       await cluster.admin("add", "s4")
       await cluster.admin("transfer", "s1")
-      await cluster.start(["s3"], upgraded)
+      await cluster.start(["s3"])
       await cluster.expectKeys(["s3"])
       await cluster.stop(["s1"])
       for (const id of ["s3", "s2", "s4"]) {
