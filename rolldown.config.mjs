@@ -49,6 +49,15 @@ export const nodeUnseen = {
 }
 
 /**
+ * A group has its modules and their imports. Without groups, each `verify` loads over 30 small files, because the bundler splits
+ * modules by who imports them. The first group has what other commands need too, so that they do not load the checker.
+ */
+const groups = [
+  { name: "common", priority: 1, test: /(cli.common.(exitCodes|FlagTable|progress|signals)|tools.pages.(text|ValueLabels))\.js$/ },
+  { name: "checker", test: /cli.common.verifying\.js$/ }
+]
+
+/**
  * The command line, joined into a few files together with Effect: to read hundreds of modules takes longer than what most
  * commands do. What begins a process or a thread lies where it lay, so nobody else has to know. Properties go by the names of
  * their functions, which stay.
@@ -64,7 +73,7 @@ const commands = {
   platform: "node",
   external: ["z3-solver"],
   plugins: [places("dist"), nodeUnseen],
-  output: { dir: "dist", entryFileNames: "[name].js", chunkFileNames: "commands/[name].js", keepNames: true, comments: { jsdoc: false } }
+  output: { dir: "dist", entryFileNames: "[name].js", chunkFileNames: "commands/[name].js", keepNames: true, comments: { jsdoc: false }, codeSplitting: { groups } }
 }
 
 export default [platform, commands]
