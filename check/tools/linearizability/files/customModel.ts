@@ -1,5 +1,6 @@
-// A custom model gets what a file says: an integer beyond 2^53 as a bigint, and a reply with each of its meanings.
-import { isAnswered } from "../history/History.ts"
+// A custom model gets what a file says: a client's name, an integer beyond 2^53 as a bigint, and a reply with each of its
+// meanings.
+import { HistoryError, isAnswered } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import { isRecord } from "../history/keyOrder.ts"
 import { isLargeInteger } from "../history/largeIntegers.ts"
@@ -83,6 +84,21 @@ const translating = (given: Model, translate: (x: Operation) => Ambiguous): Mode
   return { ...model, step }
 }
 
+/** The methods of a model that take one operation. */
+const onOperations = ["partition", "reads", "overwrites", "alike", "about", "describe"] as const
+
+/** A history has a substitute number for a client that is a name. The result's methods get the name instead. */
+const withClientNames = (given: Model, history: History): Model => {
+  if (history.clientNames.size === 0 || programOf(given) !== undefined) return given
+  const model = withoutBorrowed(given)
+  const known = new WeakMap<Operation, Operation>()
+  const named = (x: Operation): Operation =>
+    known.getOrInsertComputed(x, () => ({ ...x, client: history.clientName(x.client) as number }))
+  const methods = onOperations.filter((name) => model[name] !== undefined)
+    .map((name) => [name, (x: Operation): unknown => model[name]!(named(x))])
+  return { ...model, ...Object.fromEntries(methods), step: (state, x) => model.step(state, named(x)) }
+}
+
 /** The value itself, if it has no such integer. */
 const withBigInts = (value: Json, quoted: ReadonlySet<string>): Json => {
   if (isLargeInteger(value)) return quoted.has(value) ? value : BigInt(value) as never
@@ -112,20 +128,40 @@ const bigIntsInJson = (): Disposable => {
 
 const BIGINTS = "an integer beyond 2^53 reaches a model as a bigint"
 
+interface Source extends Pick<Read, "history" | "otherOutputs"> {
+  readonly model: Model
+  readonly quoted?: ReadonlySet<string> | undefined
+}
+
 /**
  * Checks a history with its custom model. The last call of `check` gets the model whose result counts.
  *
+ * A history that holds only with a doubtful meaning of a reply is refused.
+ */
+export const checkCustom = async (given: Source, check: (model: Model) => Promise<Found>): Promise<Found> => {
+  if (!isOwn(given.model)) return check(given.model)
+  const { history, otherOutputs } = given
+  const source = { ...given, model: withClientNames(given.model, history) }
+  const isDoubtful = (x: Operation): boolean => otherOutputs!(x).length > otherOutputs!(x, true).length
+  const row = otherOutputs && history.ops.keys().find((n) => isAnswered(history, n) && isDoubtful(history.operation(n)))
+  if (row === undefined) return checkWithBigInts(source, check)
+  const certain = await checkWithBigInts({ ...source, otherOutputs: (x) => otherOutputs!(x, true) }, check)
+  if (certain.report.verdict !== "illegal") return certain
+  const found = await checkWithBigInts(source, check)
+  if (found.report.verdict !== "ok") return found
+  const reason = `${history.operation(row).op} returns results elsewhere, and repeats its value here. `
+    + "The history is illegal unless such a reply means null; if it does, write nil in its :ok"
+  throw new HistoryError({ line: history.lines[row]!, reason })
+}
+
+/**
  * A model that passes its ids through `JSON.stringify` throws at a bigint. That model gets strings of digits instead, if it
  * does not compute with them, and if both forms have the same verdict.
  */
-export const checkCustom = async (
-  { history, model, otherOutputs, quoted = new Set() }: Pick<Read, "history" | "otherOutputs"> & {
-    readonly model: Model
-    readonly quoted?: ReadonlySet<string> | undefined
-  },
+const checkWithBigInts = async (
+  { history, model, otherOutputs, quoted = new Set() }: Source,
   check: (model: Model) => Promise<Found>
 ): Promise<Found> => {
-  if (!isOwn(model)) return check(model)
   const withMeanings = (x: Operation): Ambiguous => {
     const others = x.return === null ? [] : otherOutputs?.(x) ?? []
     return others.length === 0 ? x : { ...x, otherOutputs: others }

@@ -15,8 +15,8 @@ export interface Read {
   readonly passedOver?: ReadonlyArray<string>
   /** What goes for values and outputs where the model doesn't know what the file has. */
   readonly usual?: { readonly values: Int32Array; readonly outputs: Int32Array }
-  /** For a custom model: the other outputs that a recorded reply matches. */
-  readonly otherOutputs?: ((x: Operation) => ReadonlyArray<Json>) | undefined
+  /** For a custom model: the other outputs that a recorded reply matches. `onlyCertain` omits the doubtful ones. */
+  readonly otherOutputs?: ((x: Operation, onlyCertain?: boolean) => ReadonlyArray<Json>) | undefined
   /** Guesses about the file's meaning, in words. */
   readonly notes?: ReadonlyArray<string>
   /** The keys that are no strings, by their names. */

@@ -38,7 +38,8 @@ const acknowledged = ["cas", "acquire", "tryacquire", "release"]
 
 /**
  * Many clients repeat the invoked value in the `:ok` of an operation without a result, so such a reply also matches null.
- * An operation without an argument has no value to repeat: Knossos copies its reply into the invocation.
+ * An operation without an argument has no value to repeat: Knossos copies its reply into the invocation. Null is doubtful
+ * if another reply of the operation has a result.
  *
  * If no reply of an acknowledged operation says more than `:ok`, its outputs become true.
  */
@@ -48,16 +49,19 @@ export const customReplies = (
   takesValue: OperationTest
 ): Read["otherOutputs"] => {
   const { opNames, ops, outputs, texts, values } = history
+  const answered = ops.keys().filter((row) => isAnswered(history, row)).toArray()
+  const results = answered.filter((row) => outputs[row] !== 0 && outputs[row] !== values[row])
+  const withResults = new Set(results.map((row) => opNames[ops[row]!]!))
   const succeeded = new Set<string>()
   for (const name of acknowledged.filter((op) => opNames.includes(op) && isCustom(op))) {
-    const rows = ops.keys().filter((row) => opNames[ops[row]!] === name && isAnswered(history, row)).toArray()
-    if (rows.some((row) => outputs[row] !== 0 && outputs[row] !== values[row])) continue
-    for (const row of rows) outputs[row] = texts.of(true)
+    if (withResults.has(name)) continue
+    for (const row of answered) if (opNames[ops[row]!] === name) outputs[row] = texts.of(true)
     succeeded.add(name)
   }
   const repeating = new Set(opNames.filter((op) => isCustom(op) && takesValue(op)))
-  return ({ op, output, value }) => {
+  return ({ op, output, value }, onlyCertain = false) => {
     if (succeeded.has(op)) return [null, value]
+    if (onlyCertain && withResults.has(op)) return []
     const isRepeated = output === value || typeof output === "object" && canonical(output) === canonical(value)
     return value !== null && isRepeated && repeating.has(op) ? [null] : []
   }

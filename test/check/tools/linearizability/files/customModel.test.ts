@@ -182,6 +182,39 @@ describe("events", () => {
   })
 })
 
+describe("a repeated value among the results of an operation", () => {
+  const swapping = `sequential(null, { swap: (s, x) => [x, s] })`
+  const swapStep = handwritten("null", "(s, x) => x.return === null || x.output === s ? x.value : undefined")
+
+  test.for([swapping, swapStep])("is refused if the history holds only with null in its place: %s", async (model) => {
+    expect(await verify(model, edn(["swap", 5, 5], ["swap", 6, 5]))).toMatch(/^refused: .*:1: swap .* write nil/)
+    expect(await verify(model, edn(["swap", 5, "nil"], ["swap", 5, 5], ["swap", 6, 5]))).toBe("ok")
+    expect(await verify(model, edn(["swap", 5, 5], ["swap", 6, 7]))).toMatch(illegal)
+  })
+})
+
+describe("a client that is a name or a thread's id", () => {
+  const by = (...calls) =>
+    calls.map(([client, op, value, output], n) => jsonOf({ client, op, value, output, call: 2 * n, return: 2 * n + 1 }))
+      .join("\n")
+  const owner = handwritten(
+    "null",
+    `(s, x) => x.op === "take" ? s ?? x.client : x.return === null || x.output === s ? s : undefined`
+  )
+  const approval = handwritten(
+    "0",
+    `(s, x) => x.return === null || x.output === (x.value !== x.client) ? s + (x.value === x.client ? 0 : 1) : undefined`,
+    "reads: (x) => x.value === x.client"
+  )
+
+  test.for(["ann", 140_245_678_901_234, 7])("reaches a step as the file has it: %s", async (ann) => {
+    expect(await verify(owner, by([ann, "take"], ["bob", "who", null, ann]))).toBe("ok")
+    expect(await verify(owner, by([ann, "take"], ["bob", "who", null, "bob"]))).toMatch(illegal)
+    expect(await verify(approval, by([ann, "approve", ann, false], ["bob", "approve", ann, true]))).toBe("ok")
+    expect(await verify(approval, by([ann, "approve", ann, true], ["bob", "approve", ann, true]))).toMatch(illegal)
+  })
+})
+
 describe("Porcupine's operations", () => {
   test("a put keeps its reply, and a zero value also matches null", async () => {
     const swaps = (last) =>
