@@ -9,7 +9,6 @@ import * as net from "node:net"
 import { join } from "node:path"
 import { expect, onTestFailed, onTestFinished } from "vitest"
 import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
-import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { waitLimitMs } from "../../../../check/tools/support/timeLimits.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -20,6 +19,7 @@ import type { Ended, Ports } from "../../../support/ServedCluster.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { askBy } from "../resp/redis/Redis.ts"
 import { prepared } from "../../../support/prepared.ts"
+import { unpack } from "./unpack.ts"
 
 type Ids = ReadonlyArray<string>
 export type Group = number | "controller"
@@ -81,7 +81,7 @@ export class EditableCluster {
     const cluster = await EditableCluster.make()
     const data = cluster.pathOf("data")
     mkdirSync(data)
-    execFileSync("tar", ["xzf", join(import.meta.dirname, "release-0.9.2", `${name}.tgz`), "-C", data])
+    unpack(join(import.meta.dirname, "release-0.9.2", `${name}.tgz`), data)
     for (let n = 0; n < keys; n++) cluster.#keys.push(`key${n}`)
     return cluster
   }

@@ -1,18 +1,17 @@
 // Goal: the data directories of earlier releases open with every acknowledged write, also after a crash, and take more
 // writes. Their locks keep their guarantees, and their logs replay to equal replies.
 // Method: real processes, on the samples that recordSamples.ts has recorded, which must never be regenerated.
-import * as Effect from "effect/Effect"
-import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { globSync, rmSync } from "node:fs"
+import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { execFileSync } from "../../../../check/tools/support/childProcess.ts"
-import { fileNameIn } from "../../../../src/shell/storage/Files.ts"
 import { main } from "../../../support/Program.ts"
 import { temporaryDirectory } from "../../../support/temporary.ts"
 import { replay } from "./releaseReplies.ts"
 import { integerReply } from "./restoreSteps.ts"
 import { leaseMs, SampleCluster, samplesDirectory } from "./SampleCluster.ts"
 import { redisAt } from "./sharded.ts"
+import { unpack } from "./unpack.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const samples = globSync("*/*.tgz", { cwd: samplesDirectory }).toSorted()
@@ -21,19 +20,6 @@ const sampleIn = (name) =>
   JSON.parse(execFileSync("tar", ["xzOf", join(samplesDirectory, name), "sample.json"]).toString())
 
 const withLocks = samples.filter((name) => sampleIn(name).locks !== undefined)
-
-/**
- * An upgrade opens the original directory, but an unpacked one is a copy, and a server refuses the copy of a crashed
- * directory. This function therefore records each identity file's new inode in that file, and changes nothing else.
- */
-const unpack = (sample, directory) => {
-  execFileSync("tar", ["xzf", join(samplesDirectory, sample), "-C", directory])
-  for (const name of globSync("**/identity", { cwd: directory })) {
-    const path = join(directory, name)
-    const inode = Effect.runSync(fileNameIn(dirname(path))("identity"))
-    writeFileSync(path, readFileSync(path, "utf8").replace(/"file":"[^"]*"/, `"file":"${inode}"`))
-  }
-}
 
 /** The value of each written key, or `null` if it was deleted. */
 const valuesAfter = (writes) => {
@@ -78,7 +64,7 @@ const expectLocks = async ({ served }, locks) => {
 const unpackedCluster = async (name) => {
   const cluster = await SampleCluster.make(sampleIn(name), root, main())
   onTestFinished(() => cluster.remove())
-  unpack(name, cluster.directory)
+  unpack(join(samplesDirectory, name), cluster.directory)
   return cluster
 }
 
@@ -94,7 +80,7 @@ test.for(["0.2.0", "0.3.0", "0.4.0", "0.9.3", "0.10.0", "0.11.0"])(
 
 test.for(withLocks)("the logs of %s replay to the release's replies and states", async (name) => {
   const [{ fields, replays }, directory] = [sampleIn(name), temporaryDirectory()]
-  unpack(name, directory)
+  unpack(join(samplesDirectory, name), directory)
   expect(await replay(root, join(directory, "s1"), fields.shards)).toEqual(replays)
 })
 

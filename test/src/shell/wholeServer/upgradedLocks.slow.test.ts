@@ -5,10 +5,11 @@
 import { readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { execFileSync, spawnSync } from "../../../../check/tools/support/childProcess.ts"
+import { spawnSync } from "../../../../check/tools/support/childProcess.ts"
 import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { layout, redisAt } from "./sharded.ts"
+import { unpack } from "./unpack.ts"
 
 const cases = ["0.9.3", "0.11.0"].flatMap((version) => ["without", "with"].map((shards) => [version, shards]))
 
@@ -18,8 +19,7 @@ test.each(cases)(
     const cluster = await ServedCluster.make(shards === "with" ? layout : { commandTimeout: layout.commandTimeout })
     onTestFinished(() => cluster.remove())
     const directory = dirname(cluster.folderOf("s1"))
-    const sample = join(import.meta.dirname, "upgradedLocks", `${version}-${shards}-shards.tgz`)
-    execFileSync("tar", ["xzf", sample, "-C", directory])
+    unpack(join(import.meta.dirname, "upgradedLocks", `${version}-${shards}-shards.tgz`), directory)
     const { held, released } = JSON.parse(readFileSync(join(directory, "tokens.json"), "utf8"))
     cluster.start()
     const redis = await redisAt(cluster, "s1")
