@@ -138,7 +138,11 @@ interface Source extends Pick<Read, "history" | "otherOutputs"> {
  *
  * A history that holds only with a doubtful meaning of a reply is refused.
  */
-export const checkCustom = async (given: Source, check: (model: Model) => Promise<Found>): Promise<Found> => {
+export const checkCustom = async (
+  file: string,
+  given: Source,
+  check: (model: Model) => Promise<Found>
+): Promise<Found> => {
   if (!isOwn(given.model)) return check(given.model)
   const { history, otherOutputs } = given
   const source = { ...given, model: withClientNames(given.model, history) }
@@ -151,7 +155,7 @@ export const checkCustom = async (given: Source, check: (model: Model) => Promis
   if (found.report.verdict !== "ok") return found
   const reason = `${history.operation(row).op} returns results elsewhere, and repeats its value here. `
     + "The history is illegal unless such a reply means null; if it does, write nil in its :ok"
-  throw new HistoryError({ line: history.lines[row]!, reason })
+  throw new HistoryError({ file, line: history.lines[row]!, reason })
 }
 
 /**
