@@ -154,7 +154,7 @@ export const checkCustom = async (
   const found = await checkWithBigInts(source, check)
   if (found.report.verdict !== "ok") return found
   const reason = `${history.operation(row).op} returns results elsewhere, and repeats its value here. `
-    + "The history is illegal unless such a reply means null; if it does, write nil in its :ok"
+    + "The history is illegal unless such a reply means null; if it does, write nil or null as that reply"
   throw new HistoryError({ file, line: history.lines[row]!, reason })
 }
 

@@ -224,6 +224,20 @@ describe("Porcupine's operations", () => {
     expect(await verify(model, swaps(""))).toMatch(illegal)
   })
 
+  test("a repeated value among the results of an operation is refused if it must mean null", async () => {
+    const swaps = (...calls) => porcupine(...calls.map(([Value, reply]) => [{ Op: "swap", Value }, { Value: reply }]))
+    const swapping = `sequential(null, { swap: (s, v) => [v, s] })`
+    expect(await verify(swapping, swaps(["a", "a"], ["b", "a"]))).toMatch(/^refused: .*:1: swap .* null/)
+    expect(await verify(swapping, swaps(["a", ""], ["a", "a"], ["b", "a"]))).toBe("ok")
+    const register = `sequential(null, { swap: (s, v) => [v, null], get: (s) => [s, s] })`
+    const echoes = porcupine(
+      [{ Op: "swap", Value: "a" }, { Value: "a" }],
+      [{ Op: "swap", Value: "b" }, { Value: "" }],
+      [{ Op: "get" }, { Value: "b" }]
+    )
+    expect(await verify(register, echoes)).toBe("ok")
+  })
+
   const transfer = `sequential({ a: 10, b: 0 }, { operation: (s, { Key, To, Amount }) =>
     s[Key] >= Amount ? [{ ...s, [Key]: s[Key] - Amount, [To]: s[To] + Amount }, true] : [s, false] })`
   const transfers = porcupine([{ Key: "a", To: "b", Amount: 10 }, true], [{ Key: "b", To: "a", Amount: 10 }, true])
