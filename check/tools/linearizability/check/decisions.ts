@@ -49,9 +49,3 @@ export const conclude = ({ budget, checker, decided }: Decisions, explain?: type
   })
   return { verdict: worst(keys.map(({ verdict }) => verdict)), keys }
 }
-
-/** The result with its explanations, whose code is loaded only for a violation. */
-export const loadAndConclude = async (decisions: Decisions): Promise<CheckResult> =>
-  decisions.budget !== undefined && decisions.decided.some((found) => "stuck" in found)
-    ? conclude(decisions, (await import("../explain/explainAll.ts")).explainAll)
-    : conclude(decisions)

@@ -4,7 +4,8 @@ import { Worker } from "node:worker_threads"
 import type { CheckOptions } from "./check.ts"
 import { Checker } from "./Checker.ts"
 import type { Decided } from "./Checker.ts"
-import { loadAndConclude } from "./decisions.ts"
+import { conclude } from "./decisions.ts"
+import { explainAll } from "../explain/explainAll.ts"
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -93,7 +94,7 @@ export class Threads {
       }
       for (const reply of await Promise.all(replies)) reply.objects.forEach((o, k) => (decided[o] = reply.decided[k]!))
     }
-    return await loadAndConclude({ checker, decided, budget: explanations ? budget : undefined })
+    return conclude({ checker, decided, budget: explanations ? budget : undefined }, explainAll)
   }
 
   async close(): Promise<void> {
