@@ -1,8 +1,9 @@
 ----------------------------- MODULE LegacyLocks -----------------------------
 (* The lock protocol, which only old data has. A shard without a ledger     *)
-(* stores each lock of a transaction in a key with a reserved name. Twin of *)
-(* src/shards/LegacyLocks.ts.                                               *)
-(* Abstract on purpose: only locks have reserved names.                     *)
+(* stores each lock of a transaction in a key with a reserved name.         *)
+(* src/shards/Access.ts imports the twins of these operators.               *)
+(* Abstract on purpose: only locks have reserved names, and a name has no   *)
+(* structure.                                                               *)
 EXTENDS Map
 
 CONSTANT LockOf   \* [Key -> the key that stores its lock; the key itself, if it has none]
