@@ -150,7 +150,7 @@ describe("after a step that no rule allows, the incremental checks say what the 
     })
   }
 
-  it("and each property was violated by some", () => {
+  it("and each property was violated by some", long, () => {
     // The machine of SnapshotIsFold is that of the models; and few of these executions have changes of members, or reads.
     const others = ["SnapshotIsFold", "ReadsAreFresh", ...configurationProperties.map((p) => p.name)]
     const needed = (names: ReadonlyArray<string>) => names.filter((name) => !others.includes(name)).sort()
