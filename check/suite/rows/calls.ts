@@ -29,7 +29,7 @@ export const callsOutcome = (result: ComparedCalls, options: Omit<SuiteOptions, 
     totals: { calls },
     shown: [
       `In ${grouped(calls)} random calls, the code and its TLA+ specification returned the same results, `
-      + "apart from the differences that docs/check/random-calls.md lists."
+      + "apart from the intended differences that docs/check/random-calls.md lists."
     ]
   }
 }

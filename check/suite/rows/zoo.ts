@@ -13,7 +13,7 @@ import type { SuiteOptions } from "./Options.ts"
 const mutantsRow = (name: string, { onProgress, signal }: SuiteOptions, zoo: ZooOptions, describe: (matrix: Matrix) => Pick<Outcome, "found" | "shown">) =>
   row("zoo", name, Effect.promise(async () => {
     if (!zooAvailable) return { status: "skipped" as const, found: "needs the sources" }
-    const matrix = await runZoo({ ...zoo, signal, onProgress: ({ done, id, of }) => onProgress(`zoo: ${done} of ${of}, ${id}`) })
+    const matrix = await runZoo({ ...zoo, signal, onProgress: ({ done, of }) => onProgress(`injected bugs: ${done} of ${of}`) })
     if (matrix.interrupted) return { status: "stopped" as const, found: "interrupted" }
     const [flaw] = [...matrix.faults, ...matrix.undecided]
     return flaw === undefined
@@ -24,7 +24,7 @@ const mutantsRow = (name: string, { onProgress, signal }: SuiteOptions, zoo: Zoo
 /** The other rows of plain `check` are the control: they run the same detectors without the bug. */
 export const oneBugRow = (options: SuiteOptions) =>
   mutantsRow("one injected bug", options, { only: ["E07"], withControl: false, scope: "check", withTlc: false }, ({ rows: [bug] }) =>
-    ({ found: `the injected bug was found: ${bug!.title}`, shown: [`The checks caught a planted bug: ${bug!.title}.`] }))
+    ({ found: `the injected bug was found: ${bug!.title}`, shown: [`The checks caught this bug, which was injected into a copy of the code: ${bug!.title}.`] }))
 
 export const zooRow = (options: SuiteOptions, withTlc: boolean) =>
   mutantsRow(withTlc ? "mutants of code, specification and checkers" : "mutants of code and checkers", options, {
