@@ -93,7 +93,13 @@ describe("the text format of Plume", () => {
       expect(await verify(text, "strong-session-read-committed")).toMatchObject({
         verdict: "ok",
         operations: 6_000,
-        undecidedLevels: ["strict-serializable", "serializable", "snapshot-isolation"]
+        undecidedLevels: [
+          "strict-serializable",
+          "serializable",
+          "snapshot-isolation",
+          "read-atomic",
+          "monotonic-atomic-view"
+        ]
       })
       const cycle = "w(1,-1,1,7001) r(2,-1,1,7001) w(2,-1,2,7002) r(1,-1,2,7002)"
       expect(await outcome(`${text}${cycle}`, "read-committed")).toBe("G1c")
