@@ -1,7 +1,7 @@
 /**
  * The queue of a lock's waiters, which prevents starvation. Safety does not depend on it.
  *
- * A waiter adds its arrival time to the key `\0nextNAME`, and tries the lock only while no earlier time is there. Only
+ * A waiter adds its arrival time to the queue's key, and tries the lock only while no earlier time is there. Only
  * the first waiter renews that key's TTL. If the first waiter dies, the key expires, and the others join again.
  */
 import * as Clock from "effect/Clock"
@@ -11,7 +11,11 @@ import type { Swap } from "../kv/Map.ts"
 import { now } from "../wire/Timer.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
-export const queueKey = (name: string): string => `\0next${name}`
+/**
+ * The hash of keys (FNV-1a) is back at its initial value after this prefix. A queue is therefore in its lock's shard,
+ * and a lock needs no second group.
+ */
+export const queueKey = (name: string): string => `\0next:ih2dso:${name}`
 
 /** The TTL of a queue, and so the time for which a dead waiter delays the others. */
 const queueTtlMs = 2000

@@ -8,9 +8,11 @@ import { makeClerk, Unavailable } from "../../../src/client/Clerk.ts"
 import { lock } from "../../../src/client/Lock.ts"
 import { queueKey } from "../../../src/client/LockQueue.ts"
 import { keysOf } from "../../../src/kv/Map.ts"
+import { shardOf, shardOfBytes } from "../../../src/shards/shardOf.ts"
 import { slowTest } from "../../support/tier.ts"
 import { clusterKinds, keysIn, outcome, run } from "./lockServers.ts"
 import { ScriptedServers } from "./ScriptedServers.ts"
+import { ShardedServers } from "./ShardedServers.ts"
 
 const job = (clerk, work = Effect.void, patience = Infinity) =>
   Effect.scoped(Effect.andThen(lock(clerk, "l", { patience }), work))
@@ -186,3 +188,31 @@ test.each([["written", ["swap"]], ["read", ["get", "swap"]]])(
       expect(yield* Effect.all([work, work], { concurrency: 2 })).toEqual(["done", "done"])
     })
 )
+
+test("a lock's queue is in the lock's shard, with any number of shards and with hash tags", () => {
+  for (const name of ["", "l", "report", "é€", "{a}b", "a{b}", "a{}b", "a{", "}a{b}", "\0next"]) {
+    for (const shards of [2, 3, 4, 7, 64, 1000, 2 ** 32]) {
+      for (const hashTags of [false, true]) {
+        const bytes = Buffer.from(queueKey(name)).toString("latin1")
+        const expected = shardOf(name, shards, hashTags)
+        expect([name, shardOf(queueKey(name), shards, hashTags), shardOfBytes(bytes, shards, hashTags)])
+          .toEqual([name, expected, expected])
+      }
+    }
+  }
+})
+
+test("a group that is down delays no holder and no waiter of a lock in another group", () => {
+  const servers = new ShardedServers(4)
+  run(servers, function*() {
+    const clerk = yield* makeClerk()
+    yield* job(clerk)
+    for (const id of servers.groups[1 - servers.holder[shardOf("l", 4) - 1]]) servers.dead.add(id)
+    const work = job(clerk, Effect.sleep(100))
+    const began = yield* Clock.currentTimeMillis
+    yield* work
+    expect((yield* Clock.currentTimeMillis) - began).toBeLessThan(200)
+    yield* Effect.all([work, work], { concurrency: 2 })
+    expect((yield* Clock.currentTimeMillis) - began).toBeLessThan(700)
+  })
+})

@@ -67,7 +67,9 @@ export const gates: ReadonlyArray<string> = [
   "failoversFromStall",
   "writesBesideStall",
   "repliesDuringStall",
-  ...["healthyKeys", "deadHomes", "deadParticipants", "servedAtOnce", "movesWaited"].map((name) => `outages.${name}`),
+  ...["healthyKeys", "healthyLocks", "deadHomes", "deadParticipants", "servedAtOnce", "movesWaited"].map((name) =>
+    `outages.${name}`
+  ),
   "snapshotsInstalled",
   "snapshotsLoaded",
   // Comparisons of states: by the machine, by the origin of a state, and by what else holds.

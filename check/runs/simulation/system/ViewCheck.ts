@@ -38,7 +38,7 @@ interface Stretch {
 }
 
 /** The library keeps the queue of a lock's waiters under this prefix and the lock's name. */
-export const queuePrefix = "\0next"
+export const queuePrefix = "\0next:ih2dso:"
 
 /** Of the names that begin with NUL, the clients of the simulation store only those of their locks' queues. */
 export const isInternal = (key: string): boolean => key.startsWith("\0") && !key.startsWith(queuePrefix)

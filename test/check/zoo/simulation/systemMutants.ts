@@ -613,6 +613,10 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     "a transaction locks keys without asking its home, which has long been silent",
     edit("src/client/TwoPhaseCommit.ts", "const homeSilenceMs = 1000", "const homeSilenceMs = Infinity")
   ),
+  "queue-elsewhere": ofOutage(
+    "a lock's queue is in another group than the lock",
+    edit(lockQueue, ":ih2dso:", "")
+  ),
   "silent-group": ofOutage(
     "each Redis command for a dead group waits for its whole timeout",
     edit("src/client/SilentShards.ts", "silentForMs >= silenceMs", "false")
