@@ -387,8 +387,10 @@ export class Sockets {
     const [owner, host] = [currentProcess()!, serverAt(options)]
     const socket = Object.assign(new Socket(this.#environment, owner), { onread: options.onread })
     let isAnswered = false
+    // The kernel of a dead process refuses the server's reply, so the server accepts nothing.
+    const isDialing = (): boolean => !isAnswered && !socket.isClosed && owner.isAlive()
     const answer = (): void => {
-      if (isAnswered || socket.isClosed) return
+      if (!isDialing()) return
       isAnswered = true
       const listener = this.#listeners.get(`${host} ${options.port}`)
       if (listener === undefined || !listener.owner.isAlive()) {
@@ -406,7 +408,7 @@ export class Sockets {
       socket.signal(() => socket.emit("connect"))
     }
     const dial = (): void => {
-      if (isAnswered || socket.isClosed || !owner.isAlive()) return
+      if (!isDialing()) return
       network.carry(owner.address, host, answer)
       simulator.clock.after(retransmitMs, dial)
     }
