@@ -82,3 +82,14 @@ it("an interrupted batch is not judged by its gates", async () => {
   const result = await batch({ events: () => 0, signal: stop.signal, onRun: (_, run) => run === 6 && stop.abort() })
   expect([result.failure, result.interrupted, result.runs]).toEqual([undefined, true, 7])
 })
+
+it("a shrunk run violates the same property as the run that was found", async () => {
+  const { failure } = await firstFailure({
+    plans: fc.noBias(fc.integer({ min: 0, max: 1_000_000 })),
+    run: (n) => ({ violation: n < 10 ? undefined : { property: n < 100 ? "Exception" : "Safety", detail: `${n}` } }),
+    runs: 1,
+    seed: 1,
+    onRun: ({ violation }) => expect(violation?.property).toBe("Safety")
+  })
+  expect(failure?.violation).toEqual({ property: "Safety", detail: "100" })
+})
