@@ -179,7 +179,8 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   "kept-hold": {
     title: "a server does not tell the leader that a WATCH has ended",
-    profile: "contention",
+    // This profile never has a tight budget, which the leak would fill before the servers are at rest.
+    profile: "watch",
     properties: ["AtRest"],
     edits: [edit("src/shell/startup/LocalRouting.ts", "others.untrack!(id)", "")]
   },
