@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { insist } from "./FinalAudit.ts"
+import type { Outcome } from "./History.ts"
 import { limits } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import { Subscriber } from "./Subscriber.ts"
@@ -63,6 +64,9 @@ export const strand = Effect.fnUntraced(function*(stage: Stage, trouble: Trouble
   world.stalled.delete(id)
 })
 
+const firstNotDone = (outcomes: ReadonlyArray<Outcome>): Outcome =>
+  outcomes.find(({ type }) => type !== "done") ?? outcomes[0]!
+
 /** Keys change and change back while a subscriber's server is stopped, so it applies those entries in one turn. */
 export const changeBack = Effect.fnUntraced(function*(stage: Stage) {
   const { workload, world } = stage
@@ -70,8 +74,9 @@ export const changeBack = Effect.fnUntraced(function*(stage: Stage) {
   if (id === undefined) return
   const others = world.ids.filter((other) => other !== id)
   const [modes, locks] = [workload.probeKeys("mode", world.shards), workload.probeKeys("lock", world.shards)]
+  // Each command has its own timeout: a server may try the paused leader once for each shard.
   const send = (commands: ReadonlyArray<ReadonlyArray<string>>): Effect.Effect<void> =>
-    insist(stage, "a change", (client) => client.send(commands), others)
+    insist(stage, "a change", (client) => Effect.map(client.pipeline(commands), firstNotDone), others)
   const set = (keys: ReadonlyArray<string>, value: string) => keys.map((key) => ["SET", key, value])
   yield* send(set(modes, "on"))
   const subscriber = new Subscriber(world, world.chance.branch())

@@ -35,7 +35,8 @@ describe("The whole system in a simulation", () => {
       ["counts the keys only after the last slow upload has taken effect", "pressure", 25, 1, 466],
       ["lets a group join again after both have left at once", "faults", 0, 20_270_101, 1],
       ["allows for a slow clock at a server that measures a dead group's silence", "outage", 139, 1, 2519],
-      ["delivers the reset of a closed connection although its sender has died", "faults", 148, 1, 2665]
+      ["delivers the reset of a closed connection although its sender has died", "faults", 148, 1, 2665],
+      ["gives each command of a pipeline its own timeout while a leader is paused", "watch", 0, 1, 0]
     ] as const
   )("%s", (_, profile, round, seed, run) => {
     expect(runSystemPlan(planOf(profile, round, 3, new Chance(seed, run))).violation).toBeUndefined()
