@@ -20,7 +20,7 @@ test.concurrent.for<[string, Fault, number | null | "all"]>([
   ["a write that one host lacks is lost", (stored, host) => stored.filter((value) => host === 0 || value !== 1), 1],
   ["a server that stays down leaves the losses undecided", failing(), null],
   ["a missing table loses every commit with a write", failing(undefinedTable), "all"]
-])("%s", long, async ([name, fault, expected]) => {
+])("%s", { ...long }, async ([name, fault, expected]) => {
   const rows: Array<Array<number>> = []
   let writers = 0
   const connect: Database["connect"] = async (_workload, _signal, host = 0) => {
